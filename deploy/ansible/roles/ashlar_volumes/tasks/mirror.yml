@@ -6,6 +6,17 @@
   register: ashlar_volumes_found
   check_mode: false
 
+# Only the peer knows the pool. If it cannot be asked now, the next run checks.
+- name: Check the pool of the copies
+  ansible.builtin.uri:
+    url: "{{ ashlar_volumes_found.url }}?dryRun=true"
+    method: PUT
+    body: "{{ {'pool': mirror.pool | string} | to_json }}"
+  register: ashlar_volumes_pool
+  failed_when: "'keeps its copies in pool' in ashlar_volumes_pool.json.message | default('')"
+  check_mode: false
+  when: "'pool' in mirror and ashlar_volumes_found.json.role | default('') == 'source'"
+
 - name: Create or change the mirror
   vars:
     present: "{{ ashlar_volumes_found.json }}"

@@ -2,6 +2,7 @@ package io.ashlar.api;
 
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,8 @@ public final class MirrorSchemas {
             @Nullable String pool,
             @Nullable Long rpoSeconds,
             @Nullable Long bytesPerSecond,
-            @Nullable Boolean paused) {}
+            @Nullable Boolean paused,
+            @Nullable Boolean snapshots) {}
 
     /** A request for clones of the newest point. */
     public record RehearseMirror(@Nullable String suffix) {}
@@ -68,7 +70,10 @@ public final class MirrorSchemas {
             @Nullable MirrorProgress verification,
             @Nullable String verified,
             @Nullable String mismatch,
-            @Nullable String error) {}
+            @Nullable String error,
+            @Nullable Boolean snapshots,
+            @Nullable SortedMap<String, String> namesOnPeer,
+            @Nullable List<String> warnings) {}
 
     /** A position within the volumes of a mirror. */
     public record MirrorProgress(long doneBytes, long totalBytes) {}
@@ -90,7 +95,8 @@ public final class MirrorSchemas {
             @Nullable String name,
             @Nullable String pool,
             @Nullable List<PeerVolume> volumes,
-            @Nullable Boolean checkOnly) {}
+            @Nullable Boolean checkOnly,
+            @Nullable Boolean snapshots) {}
 
     /** A volume of a mirror. */
     public record PeerVolume(
@@ -110,7 +116,40 @@ public final class MirrorSchemas {
             boolean paused,
             boolean recovered,
             boolean mismatched,
-            String error) {}
+            String error,
+            @Nullable String pool,
+            @Nullable PeerExtras extras) {}
+
+    /** The part of a report that needs format version 3. */
+    public record PeerExtras(
+            boolean described,
+            @Nullable UUID receiving,
+            boolean stalled,
+            List<UUID> backedUp,
+            List<UUID> scheduled,
+            String warning,
+            boolean snapshots,
+            Map<UUID, UUID> snapshotDigests,
+            Map<UUID, Map<UUID, Long>> layers) {}
+
+    /** The name, labels and limits of a volume at a point. */
+    public record PeerAttributes(
+            UUID key,
+            String name,
+            SortedMap<String, String> labels,
+            long iops,
+            long bytesPerSecond,
+            long burstSeconds) {}
+
+    /** A user's snapshot of a mirrored volume. */
+    public record PeerSnapshot(
+            UUID id,
+            String name,
+            long layer,
+            long bytes,
+            long millis,
+            boolean isProtected,
+            SortedMap<String, String> labels) {}
 
     /** The hash of a range of a point. */
     public record PeerDigest(long end, String sha256) {}

@@ -108,6 +108,12 @@ class ContractTest {
             answer = "{\"mappings\": []}";
         } else if (path.equals("/v1/recovery/backup")) {
             answer = "{\"contents\": \"\", \"current\": true}";
+        } else if (path.equals("/v1/mirrors")) {
+            answer =
+                    """
+                    [{"name": "web", "peer": "south", "role": "source", "state": "split-brain", "volumes": []},
+                     {"name": "web2", "peer": "south", "role": "destination", "state": "ok", "volumes": []}]
+                    """;
         } else if (path.startsWith("/v1/mirrors/shop")) {
             answer = "{\"role\": \"source\", \"pendingPoints\": []}";
         } else if (path.startsWith("/v1/mirrors/web")) {

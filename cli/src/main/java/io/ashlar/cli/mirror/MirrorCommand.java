@@ -11,6 +11,7 @@ import io.ashlar.cli.common.Connection;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,7 +26,7 @@ import tools.jackson.databind.JsonNode;
         description = "Mirror volumes to a second cluster, and fail over to it.",
         subcommands = PeerCommand.class)
 public final class MirrorCommand {
-    private static final String PATH = "/v1/mirrors";
+    static final String PATH = "/v1/mirrors";
 
     static String path(String name) {
         return PATH + "/" + ApiClient.segment(name);
@@ -42,7 +43,8 @@ public final class MirrorCommand {
         @Option(
                 names = "--pool",
                 paramLabel = "NAME",
-                description = "The destination's pool for a new mirror; default: default.")
+                description =
+                        "The pool of the copies; default: default. To change it, move the copies and run this on the destination.")
         @Nullable String pool;
 
         @Option(
@@ -56,6 +58,13 @@ public final class MirrorCommand {
                 paramLabel = "SIZE",
                 description = "Limit the link to this much per second; default: 0, for no limit.")
         @Nullable String rate;
+
+        @Option(
+                names = "--snapshots",
+                negatable = true,
+                description =
+                        "Also mirror the volumes' snapshots, and their deletion; default: no.")
+        @Nullable Boolean snapshots;
     }
 
     @Command(
@@ -84,7 +93,8 @@ public final class MirrorCommand {
                                 ? null
                                 : ClusterCommand.seconds(connection, settings.rpo),
                         ClusterCommand.bytes(connection, settings.rate),
-                        null);
+                        null,
+                        settings.snapshots);
         List<String> removed =
                 volumes != null && confirmation.showsAction()
                         ? removed(connection, name, volumes)
@@ -180,7 +190,7 @@ public final class MirrorCommand {
                                 "PUT",
                                 path(name),
                                 new MirrorSchemas.SetMirror(
-                                        null, null, null, null, null, isPaused)));
+                                        null, null, null, null, null, isPaused, null)));
     }
 
     @Command(
@@ -192,8 +202,15 @@ public final class MirrorCommand {
     void failover(
             @Mixin Connection connection,
             @Mixin Confirmation confirmation,
-            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
-                    String name) {
+            @Mixin MirrorSelection selection) {
+        selection.run(
+                connection,
+                confirmation,
+                name -> failOver(connection, confirmation, name),
+                PeerMirrors::failOver);
+    }
+
+    private static void failOver(Connection connection, Confirmation confirmation, String name) {
         var action =
                 new Confirmation.Action(
                         "take the volumes of mirror "
@@ -207,26 +224,8 @@ public final class MirrorCommand {
         }
         confirmation.confirm(action);
         connection.client().change("POST", path(name) + "/failover", null);
-        JsonNode json =
-                MirrorWait.until(
-                        connection,
-                        name,
-                        "The failover continues when that is resolved; to undo it, run 'ashlar mirror promote "
-                                + name
-                                + "'",
-                        mirror -> mirror.role().matches("source|destination"));
-        MirrorStatus mirror = MirrorText.parse(json);
-        if (mirror.role().equals("source")) {
-            throw CliException.failed("the failover was undone; this cluster is still the source");
-        }
-        connection.print(
-                json,
-                () ->
-                        "peer "
-                                + mirror.peer()
-                                + " is now the source of mirror "
-                                + name
-                                + ", and has every write\n");
+        JsonNode json = MirrorWait.forFailover(connection, name);
+        connection.print(json, () -> MirrorText.failedOver(name, json));
     }
 
     @Command(
@@ -238,28 +237,46 @@ public final class MirrorCommand {
     void promote(
             @Mixin Connection connection,
             @Mixin Confirmation confirmation,
-            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.") String name,
+            @Mixin MirrorSelection selection,
             @Option(
                             names = "--force",
                             description = "The source is lost, or its hosts are stopped.")
                     boolean isForced) {
-        String point =
-                isForced && confirmation.showsAction()
-                        ? MirrorText.asOf(connection.client().get(path(name)))
-                        : "";
+        selection.run(
+                connection,
+                confirmation,
+                name -> promoteOne(connection, confirmation, name, isForced),
+                all -> all.promote(isForced));
+    }
+
+    private static void promoteOne(
+            Connection connection, Confirmation confirmation, String name, boolean isForced) {
+        JsonNode before = connection.client().get(path(name));
         confirmation.change(
                 connection,
                 new Confirmation.Action(
-                        "serve the volumes of mirror " + name + " from this cluster" + point,
+                        "serve the volumes of mirror "
+                                + name
+                                + " from this cluster"
+                                + (isForced ? MirrorText.asOf(before) : ""),
                         false),
                 "POST",
                 path(name) + "/promote?force=" + isForced,
                 null,
-                json ->
-                        "this cluster is now the source of mirror "
-                                + name
-                                + (isForced ? MirrorText.asOf(json) : "")
-                                + "\n");
+                json -> MirrorText.promoted(MirrorText.parse(before), json, isForced));
+    }
+
+    @Command(
+            name = "accept",
+            description = {
+                "Clear the mismatch of a mirror that was promoted in spite of it.",
+                "Check or repair the data first: it has differed from the former source's."
+            })
+    void accept(
+            @Mixin Connection connection,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
+                    String name) {
+        show(connection, connection.client().change("POST", path(name) + "/accept", null));
     }
 
     @Command(
@@ -271,8 +288,15 @@ public final class MirrorCommand {
     void resync(
             @Mixin Connection connection,
             @Mixin Confirmation confirmation,
-            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
-                    String name) {
+            @Mixin MirrorSelection selection) {
+        selection.run(
+                connection,
+                confirmation,
+                name -> resyncOne(connection, confirmation, name),
+                PeerMirrors::resync);
+    }
+
+    private static void resyncOne(Connection connection, Confirmation confirmation, String name) {
         confirmation.change(
                 connection,
                 new Confirmation.Action(
@@ -283,10 +307,7 @@ public final class MirrorCommand {
                 "POST",
                 path(name) + "/resync",
                 null,
-                _ ->
-                        "this cluster is now the destination of mirror "
-                                + name
-                                + "; its former contents are in the snapshots before-resync-*\n");
+                _ -> MirrorText.resynced(name));
     }
 
     @Command(
@@ -320,7 +341,7 @@ public final class MirrorCommand {
     @Command(
             name = "verify",
             description = {
-                "On the destination, compare all data with the source; exit code 1 if it differs.",
+                "On the destination, compare all data with the source; exit code 1 if it or a name differs.",
                 "Only hashes cross the link. An interrupt does not stop it."
             })
     void verify(
@@ -342,6 +363,14 @@ public final class MirrorCommand {
         if (mirror.verified() == null) {
             throw CliException.failed(
                     "a failover or resync has ended the verification; run it again on the destination");
+        }
+        if (mirror.namesOnPeer() != null && !mirror.namesOnPeer().isEmpty()) {
+            throw CliException.failed(
+                    "the data is the same, but not the names: "
+                            + mirror.namesOnPeer().entrySet().stream()
+                                    .map(each -> each.getKey() + " is a copy of " + each.getValue())
+                                    .collect(Collectors.joining(", "))
+                            + "; 'ashlar health' has the remedy");
         }
         connection.print(json, () -> "mirror " + name + " has the same data on both clusters\n");
     }

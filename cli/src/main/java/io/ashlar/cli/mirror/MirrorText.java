@@ -7,9 +7,11 @@ import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.PrintableText;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -41,6 +43,7 @@ final class MirrorText {
             obstacle(mirror)
                     .ifPresent(text ->
                             problems.append(mirror.name()).append(": ").append(text).append('\n'));
+            problems.append(warnings(mirror, mirror.name() + ": "));
         }
         return table.render() + problems;
     }
@@ -62,6 +65,7 @@ final class MirrorText {
                         mirror.bytesPerSecond() == 0
                                 ? null
                                 : ByteSize.format(mirror.bytesPerSecond()) + "/s")
+                + line("snapshots", Boolean.TRUE.equals(mirror.snapshots()) ? "mirrored" : null)
                 + line("transfer", percent(mirror.transfer()))
                 + line(
                         "received",
@@ -71,7 +75,52 @@ final class MirrorText {
                 + line("verification", percent(mirror.verification()))
                 + line("verified", mirror.verified())
                 + line("mismatch", mirror.mismatch())
-                + line("problem", obstacle(mirror).orElse(null));
+                + line("problem", obstacle(mirror).orElse(null))
+                + warnings(mirror, String.format(Locale.ROOT, "%-16s", "warning"));
+    }
+
+    /** A node of an older release reports none. */
+    private static String warnings(MirrorStatus mirror, String prefix) {
+        return Objects.requireNonNullElse(mirror.warnings(), List.<String>of()).stream()
+                .map(text -> prefix + PrintableText.escape(text) + "\n")
+                .collect(Collectors.joining());
+    }
+
+    static String failedOver(String name, JsonNode json) {
+        MirrorStatus mirror = parse(json);
+        return "peer "
+                + mirror.peer()
+                + " is now the source of mirror "
+                + name
+                + ", and has every write\n"
+                + warnings(mirror, "warning: ");
+    }
+
+    static String promoted(MirrorStatus before, JsonNode json, boolean isForced) {
+        MirrorStatus mirror = parse(json);
+        List<String> lost =
+                before.volumes().stream()
+                        .filter(volume -> !mirror.volumes().contains(volume))
+                        .toList();
+        return "this cluster is now the source of mirror "
+                + mirror.name()
+                + (isForced ? asOf(json) : "")
+                + "\n"
+                + (lost.isEmpty()
+                        ? ""
+                        : "warning: it had no complete copy of " + String.join(", ", lost) + "\n")
+                + (mirror.mismatch() == null
+                        ? ""
+                        : "warning: "
+                                + mirror.mismatch()
+                                + "; check the data, and run 'ashlar mirror accept'\n")
+                + warnings(mirror, "warning: ");
+    }
+
+    static String resynced(String name) {
+        return "this cluster is now the destination of mirror "
+                + name
+                + "; its former contents are in the snapshots before-resync-*\n";
     }
 
     private static String line(String label, @Nullable String value) {

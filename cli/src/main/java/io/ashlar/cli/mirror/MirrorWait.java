@@ -19,6 +19,21 @@ final class MirrorWait {
 
     private MirrorWait() {}
 
+    static JsonNode forFailover(Connection connection, String name) {
+        JsonNode json =
+                until(
+                        connection,
+                        name,
+                        "The failover continues when that is resolved; to undo it, run 'ashlar mirror promote "
+                                + name
+                                + "'",
+                        mirror -> mirror.role().matches("source|destination"));
+        if (MirrorText.parse(json).role().equals("source")) {
+            throw CliException.failed("the failover was undone; this cluster is still the source");
+        }
+        return json;
+    }
+
     /**
      * @param outlook a sentence about what happens after the command has given up
      */

@@ -3,7 +3,7 @@
 /** @import { MirrorPeer, MirrorStatus, RehearseMirror, SetMirror } from "contract" */
 /** @import { Values } from "../components/form.js" */
 import { connectedHostsNotice } from "../components/connected.js";
-import { namesField, rateField, sideBySide, textField, volumesField } from "../components/fields.js";
+import { namesField, rateField, selectField, sideBySide, textField, volumesField } from "../components/fields.js";
 import { openConfirmation, openForm, unusedName } from "../components/form.js";
 import { forceQuery, path, request } from "../core/api.js";
 import { duration, SECONDS, time } from "../core/format.js";
@@ -12,6 +12,11 @@ import { parseBytes, parseList, parseSeconds } from "../core/parse.js";
 import { detailLink } from "../core/router.js";
 
 const LOSING_ACCESS = "The next read or write there will fail. Detach the volumes first.";
+
+const SNAPSHOT_CHOICES = [
+  { value: "no", text: "Not mirrored" },
+  { value: "yes", text: "Mirrored" },
+];
 
 /** @param {MirrorStatus} [mirror] */
 async function mirrorFields(mirror) {
@@ -24,6 +29,7 @@ async function mirrorFields(mirror) {
       }),
       rateField(mirror?.bytesPerSecond),
     ),
+    selectField("Snapshots", "snapshots", SNAPSHOT_CHOICES, mirror?.snapshots ? "yes" : "no"),
   ];
 }
 
@@ -31,8 +37,13 @@ async function mirrorFields(mirror) {
  * @param {Values} values
  * @returns {SetMirror}
  */
-function mirrorSettings({ volumes, rpo, rate }) {
-  return { volumes: parseList(volumes), rpoSeconds: parseSeconds(rpo), bytesPerSecond: parseBytes(rate) ?? 0 };
+function mirrorSettings({ volumes, rpo, rate, snapshots }) {
+  return {
+    volumes: parseList(volumes),
+    rpoSeconds: parseSeconds(rpo),
+    bytesPerSecond: parseBytes(rate) ?? 0,
+    snapshots: snapshots === "yes",
+  };
 }
 
 /** @param {MirrorPeer[]} peers */
@@ -159,6 +170,17 @@ export function promoteMirror({ name, peer, role, recoveryPoint }) {
     typedName: name,
     change: { method: "POST", url: path`/v1/mirrors/${name}/promote` + forceQuery(isForced) },
     done: "Promoted",
+  });
+}
+
+/** @param {string} name */
+export function acceptMirror(name) {
+  openConfirmation({
+    verb: "Accept",
+    subject: `the data of mirror ${name}`,
+    effect: "It has differed from the former source's. Check or repair it first; the mismatch is no longer reported.",
+    change: { method: "POST", url: path`/v1/mirrors/${name}/accept` },
+    done: "Accepted",
   });
 }
 

@@ -4,6 +4,7 @@
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
 import {
+  acceptMirror,
   deleteMirror,
   editMirror,
   failOverMirror,
@@ -60,6 +61,7 @@ function buttons(mirror) {
     isSource
       ? action("Fail over", () => failOverMirror(mirror), { style: "danger" })
       : action("Promote", () => promoteMirror(mirror), { style: "danger" }),
+    isSource && mirror.mismatch && action("Accept", () => acceptMirror(name), { style: "danger" }),
     ["split-brain", "mismatch", "failed"].includes(state) &&
       action("Resync", () => resyncMirror(mirror), { style: "danger" }),
     action("Delete", () => deleteMirror(mirror), { style: "danger" }),
@@ -77,11 +79,13 @@ function body(mirror) {
     Lag: age(mirror.lagSeconds),
     RPO: duration(mirror.rpoSeconds),
     "Throughput limit": mirror.bytesPerSecond ? bytesPerSecond(mirror.bytesPerSecond) : "None",
+    Snapshots: mirror.snapshots ? "Mirrored" : "Not mirrored",
     Transfer: mirror.transfer ? bytesProgress(mirror.transfer) : undefined,
     Verifying: mirror.verification ? bytesProgress(mirror.verification) : undefined,
     Verified: mirror.verified ? time(mirror.verified) : undefined,
   });
   return html`${problem ? html`<p class="notice critical">${sentence(problem)}</p>` : nothing}
+    ${(mirror.warnings ?? []).map((warning) => html`<p class="notice warning">${sentence(warning)}</p>`)}
     <div class="card">${properties}</div>
     ${card(
       "Volumes",

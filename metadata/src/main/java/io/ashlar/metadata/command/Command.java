@@ -996,6 +996,11 @@ public sealed interface Command {
                 checkIsNoRequest(add.creation());
             }
         }
+
+        @Override
+        public int formatVersion() {
+            return change.formatVersion();
+        }
     }
 
     private static void checkIsNoRequest(Command change) {

@@ -2,6 +2,9 @@ package io.ashlar.metadata.command;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorIncoming;
+import io.ashlar.metadata.state.MirrorObservations;
+import io.ashlar.metadata.state.MirrorSnapshot;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -12,10 +15,25 @@ public sealed interface MirrorChange {
     /** A change for which the owners of all the mirror's volumes must hold I/O. */
     sealed interface BehindBarrier extends MirrorChange {}
 
+    /** A change that is new in format version 3. */
+    sealed interface Version3 extends MirrorChange {
+        @Override
+        default int formatVersion() {
+            return 3;
+        }
+    }
+
+    default int formatVersion() {
+        return 2;
+    }
+
     /** Replaces the settings. */
     record Configure(Mirror.Settings settings) implements MirrorChange {}
 
-    /** Replaces a source's volumes. Those that stay keep their keys. */
+    /**
+     * Replaces a source's volumes; those that stay keep their keys. A destination can only take out
+     * waiting volumes.
+     */
     record SetVolumes(SortedMap<VolumeId, UUID> volumes) implements MirrorChange {}
 
     /** Creates one of a destination's volumes. */
@@ -87,4 +105,39 @@ public sealed interface MirrorChange {
      * @param from the role in which that was decided
      */
     record Delete(Mirror.Role from) implements BehindBarrier {}
+
+    /** Like {@link Begin}, with what the transfer carries besides data. */
+    record BeginWith(Begin begin, MirrorIncoming incoming) implements BehindBarrier, Version3 {}
+
+    /** Asks the source for a newer point, because the transfer keeps failing. */
+    record Stall(UUID stream) implements Version3 {}
+
+    /**
+     * Deletes the source's pending points that the destination has passed over.
+     *
+     * @param receiving the point whose transfer it has begun
+     */
+    record Supersede(UUID receiving) implements Version3 {}
+
+    /** Records what the worker has seen. */
+    record Observe(MirrorObservations observed) implements Version3 {}
+
+    /** Sets whether users' snapshots are mirrored. */
+    record SetSnapshots(boolean areMirrored) implements Version3 {}
+
+    /**
+     * Brings the snapshots of a destination's volume in line with the source's.
+     *
+     * @param present by their layer here, snapshots that the source has too
+     * @param deleted the layers of those that it has deleted
+     */
+    record AlignSnapshots(
+            VolumeId volume, SortedMap<Long, MirrorSnapshot> present, SortedSet<Long> deleted)
+            implements Version3 {}
+
+    /** Sets the pool of a destination's future copies to that of its present ones. */
+    record SetPool(String pool) implements Version3 {}
+
+    /** Clears the mismatch of a source that was promoted in spite of it. */
+    record Accept() implements Version3 {}
 }

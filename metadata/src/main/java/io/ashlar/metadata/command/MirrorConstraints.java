@@ -5,6 +5,7 @@ import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorAttributes;
 import io.ashlar.metadata.state.MirrorPoint;
 import io.ashlar.metadata.state.VolumeRecord;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,13 @@ final class MirrorConstraints {
                         || now.layers().since() > former.layer();
         if (isRewritten && mirror.role() != Mirror.Role.SOURCE) {
             return ", of which this cluster is not the source; change it there, or clone it with 'ashlar mirror rehearse'";
+        }
+        MirrorAttributes mirrored = mirror.extras().attributes().get(now.id());
+        if (mirrored != null
+                && mirror.role() != Mirror.Role.SOURCE
+                && !now.name().equals(former.name())
+                && !now.name().equals(mirrored.name())) {
+            return ", whose source sets its name; rename it there";
         }
         for (MirrorPoint point : mirror.points()) {
             if (point.layers().containsKey(now.id()) && point.snapshotOf(now) == null) {

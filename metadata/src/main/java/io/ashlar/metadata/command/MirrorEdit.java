@@ -8,8 +8,10 @@ import io.ashlar.metadata.state.Durability;
 import io.ashlar.metadata.state.ImportRecord;
 import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.Mirror.Role;
+import io.ashlar.metadata.state.MirrorAttributes;
+import io.ashlar.metadata.state.MirrorExtras;
 import io.ashlar.metadata.state.MirrorPoint;
-import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.SnapshotRecord;
 import io.ashlar.metadata.state.VolumeRecord;
 import java.util.ArrayList;
@@ -26,11 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The changes that one command makes to a mirror and to the layers of its volumes. */
 final class MirrorEdit {
-    /** A snapshot is deleted with its point only if its name still starts like this. */
-    private static final String POINT_PREFIX = "mirror-";
-
-    private static final String RESYNC_PREFIX = "before-resync-";
-
     /** Abandons the command. */
     static final class Refusal extends Exception {
         private final Reason reason;
@@ -47,14 +44,28 @@ final class MirrorEdit {
 
     final Mirror before;
     final Mirror.Draft next;
+    private final Command command;
     private final long index;
     private ControlState state;
 
-    MirrorEdit(Step step, Mirror mirror) {
+    MirrorEdit(Step step, Command command, Mirror mirror) {
+        this.command = command;
         before = mirror;
         next = new Mirror.Draft(mirror);
         index = step.index();
         state = step.state();
+        next.extras.formerCopies.keySet().retainAll(mirror.extras().unclaimedCopies(state));
+        next.extras.sharedSnapshots.forEach(
+                (id, layers) -> layers.retainAll(volume(id).layers().snapshots().keySet()));
+    }
+
+    /** Whether the rules of format version 3 apply. */
+    boolean hasExtras() {
+        return MirrorExtras.areActive(state);
+    }
+
+    ControlState state() {
+        return state;
     }
 
     Step step() {
@@ -81,11 +92,45 @@ final class MirrorEdit {
         }
     }
 
+    void requireCurrent(boolean condition) throws Refusal {
+        require(condition, Reason.IN_USE, "it has changed meanwhile; try again");
+    }
+
+    void requireRole(Role... roles) throws Refusal {
+        require(
+                List.of(roles).contains(before.role()),
+                Reason.IN_USE,
+                "this cluster's role is "
+                        + before.role().label()
+                        + "; run this where the role is "
+                        + roles[0].label());
+    }
+
+    /** The outcome of one part of this command under the {@link Constraints} of all commands. */
+    Result constrained(ControlState candidate) {
+        // Another instance of the book marks it as the mirror's own change.
+        return Constraints.enforce(
+                step(),
+                command,
+                step().applied(candidate.withMirrors(candidate.mirrors().with(before))));
+    }
+
+    /** Continues from that state, unless a constraint refuses it. */
+    boolean tryState(ControlState candidate) {
+        Result result = constrained(candidate);
+        state = result.state();
+        return result.outcome() instanceof Outcome.Applied;
+    }
+
     /** Freezes the volumes as a new point. */
     void addPoint(UUID id, long millis, Set<VolumeId> volumes, boolean isAbandoned) throws Refusal {
         require(before.point(id).isEmpty(), Reason.EXISTS, "the point exists already; try again");
+        require(
+                !hasExtras() || next.points.size() < MirrorLimits.POINTS_MAX,
+                Reason.IN_USE,
+                "moves between pools hold back too many points; wait until they have finished");
         String name =
-                (isAbandoned ? RESYNC_PREFIX : POINT_PREFIX)
+                (isAbandoned ? MirrorPoint.RESYNC_PREFIX : MirrorPoint.PREFIX)
                         + HexFormat.of().toHexDigits(id.getLeastSignificantBits(), 12);
         SortedMap<VolumeId, Long> layers = new TreeMap<>();
         List<VolumeRecord> frozen = new ArrayList<>();
@@ -107,9 +152,12 @@ final class MirrorEdit {
 
     /** Deletes the oldest points. One that a pool move needs waits for the next time. */
     void retire(int count) {
-        for (MirrorPoint point : List.copyOf(next.points.subList(0, Math.max(0, count)))) {
-            if (point.layers().entrySet().stream()
-                    .noneMatch(each -> PoolMoves.needs(state, each.getKey(), each.getValue()))) {
+        retire(next.points.subList(0, Math.max(0, count)));
+    }
+
+    void retire(List<MirrorPoint> points) {
+        for (MirrorPoint point : List.copyOf(points)) {
+            if (!point.isNeededByPoolMove(state)) {
                 point.layers().keySet().forEach(volume -> deleteSnapshot(point, volume));
                 next.points.remove(point);
             }
@@ -125,14 +173,16 @@ final class MirrorEdit {
     /** Keeps a snapshot that the user has renamed, protected or mapped. */
     private void deleteSnapshot(MirrorPoint point, VolumeId id) {
         SnapshotRecord snapshot = point.snapshotOf(volume(id));
-        if (snapshot != null
-                && snapshot.name().startsWith(POINT_PREFIX)
-                && !state.mappingBook()
-                        .snapshotViews()
-                        .containsValue(new MappingBook.Source(id, snapshot.layer()))) {
+        if (snapshot != null && snapshot.name().startsWith(MirrorPoint.PREFIX)) {
+            deleteUnlessInUse(id, snapshot.layer());
+        }
+    }
+
+    void deleteUnlessInUse(VolumeId id, long layer) {
+        if (!state.mappingBook().snapshotViews().containsValue(new MappingBook.Source(id, layer))) {
             state =
                     SnapshotRules.deferDeletion(
-                                    step(), new Command.DeferSnapshotDeletion(id, snapshot.layer()))
+                                    step(), new Command.DeferSnapshotDeletion(id, layer))
                             .state();
         }
     }
@@ -151,7 +201,9 @@ final class MirrorEdit {
         if (base != null) {
             accept(SnapshotRules.tooDeep(step(), volume(id).name(), base.layers(id)));
         }
-        if (base == null || !base.equals(newest)) {
+        Long displaced = next.extras.displaced.remove(id);
+        if (base == null
+                || (displaced == null ? !base.equals(newest) : base.layer() != displaced)) {
             revert(id, base);
         }
         VolumeRecord volume = volume(id);
@@ -172,12 +224,19 @@ final class MirrorEdit {
             }
         }
         next.transfer = Optional.empty();
+        next.extras.isStalled = false;
         return written;
     }
 
-    /** Returns all volumes to the newest complete point. */
+    /** Returns the volumes that a transfer was writing to the newest complete point. */
     void cancelTransfer() {
         endTransfer().forEach(id -> revert(id, newestSnapshot(id)));
+    }
+
+    /** Does the same for the volumes that have just received a user's snapshot. */
+    void returnToNewestPoint() {
+        next.extras.displaced.keySet().forEach(id -> revert(id, newestSnapshot(id)));
+        next.extras.displaced.clear();
     }
 
     private @Nullable SnapshotRecord newestSnapshot(VolumeId id) {
@@ -194,24 +253,81 @@ final class MirrorEdit {
                                         .with(volume.layers().opened().rolledBack(id, to)));
     }
 
+    void add(VolumeId id, UUID key) throws Refusal {
+        VolumeRecord volume = state.volumes().get(id);
+        if (volume == null || volume.isTrashed()) {
+            accept(VolumeRules.notFound(step(), id));
+        }
+        String name = state.nameOf(id);
+        require(
+                !state.mirrors().byVolume().containsKey(id),
+                Reason.IN_USE,
+                name + " is in another mirror; take it out of that one first");
+        require(
+                !state.isIncomplete(id),
+                Reason.IN_USE,
+                name + " is being imported or restored; wait until it is complete");
+        require(
+                !state.mappingBook().snapshotViews().containsKey(id),
+                Reason.INVALID,
+                name + " is a mapped snapshot; mirror a clone of it");
+        requireCurrent(!next.volumes.containsValue(key));
+        next.volumes.put(id, key);
+    }
+
+    /** Records the volumes' present attributes as those of the newest point. */
+    void recordAttributes() {
+        next.extras.attributes.clear();
+        next.volumes
+                .keySet()
+                .forEach(id ->
+                        next.extras.attributes.put(id, MirrorAttributes.of(state, volume(id))));
+    }
+
+    /** Whether the volume is a copy that was never complete. */
+    boolean hasNoData(VolumeId id) {
+        return before.role() == Role.DESTINATION
+                && !before.isRecovered()
+                && !before.extras().waiting().contains(id)
+                && volume(id).layers().snapshots().isEmpty();
+    }
+
     /** Takes all other volumes out of the mirror. A copy that was never complete is deleted. */
     void retainVolumes(Set<VolumeId> kept) {
         for (VolumeId id : List.copyOf(next.volumes.keySet())) {
             if (!kept.contains(id)) {
-                VolumeRecord volume = volume(id);
+                boolean isEmpty = hasNoData(id);
                 next.points.forEach(point -> deleteSnapshot(point, id));
                 next.points.replaceAll(point -> point.without(id));
                 next.volumes.remove(id);
-                if (before.role() == Mirror.Role.DESTINATION
-                        && !before.isRecovered()
-                        && volume.layers().snapshots().isEmpty()) {
+                if (isEmpty) {
                     state =
                             VolumeRules.delete(
                                             step(),
-                                            new Command.DeleteVolume(id, volume.accessEpoch()))
+                                            new Command.DeleteVolume(id, volume(id).accessEpoch()))
                                     .state();
                 }
             }
+        }
+    }
+
+    /**
+     * Like {@link #retainVolumes}, where no operator of this cluster has asked for it. The peer may
+     * be serving those volumes, so the copies lose their mappings.
+     */
+    void dropCopies(Set<VolumeId> kept) {
+        Set<VolumeId> dropped = new TreeSet<>(next.volumes.keySet());
+        dropped.removeAll(kept);
+        retainVolumes(kept);
+        for (VolumeId id : dropped) {
+            VolumeRecord copy = state.volumes().get(id);
+            if (copy != null && hasExtras()) {
+                state = TrashRules.withoutMappings(state, copy).withVolume(copy.withAnyHostLun(-1));
+                next.extras.formerCopies.put(id, copy.name());
+            }
+        }
+        while (next.extras.formerCopies.size() > MirrorLimits.FORMER_COPIES_MAX) {
+            next.extras.formerCopies.pollFirstEntry();
         }
     }
 }

@@ -5,6 +5,7 @@ import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.MirrorBook;
+import io.ashlar.metadata.state.MirrorExtras;
 import io.ashlar.metadata.state.MirrorPeer;
 import io.ashlar.metadata.state.Names;
 import java.util.Optional;
@@ -30,10 +31,28 @@ final class MirrorPeerRules {
                     Reason.INVALID,
                     "there are " + Limits.MIRROR_PEERS_MAX + " peers already; remove one");
         }
+        if (MirrorExtras.areActive(step.state()) && !isWithinLimits(peer)) {
+            return step.rejected(
+                    Reason.INVALID,
+                    start + "an address or a credential is too long; pair the clusters again");
+        }
         return peer.link()
                 .map(link -> problem(step.state(), peer.name(), link))
                 .map(problem -> step.rejected(Reason.INVALID, start + problem))
                 .orElseGet(() -> step.applied(step.state().withMirrors(book.with(peer))));
+    }
+
+    private static boolean isWithinLimits(MirrorPeer peer) {
+        int max = MirrorLimits.CREDENTIAL_MAX;
+        return peer.invitation().stream().allMatch(each -> each.tokenHash().length() <= max)
+                && peer.link().stream()
+                        .allMatch(link ->
+                                link.caFingerprint().length() <= max
+                                        && link.tokenHash().length() <= max
+                                        && link.token().box().length() <= max
+                                        && link.addresses().stream()
+                                                .allMatch(each ->
+                                                        each.length() <= Limits.ADDRESS_MAX));
     }
 
     private static @Nullable String problem(ControlState state, String name, MirrorPeer.Link link) {

@@ -9,10 +9,13 @@ import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.Mirror.Role;
 import io.ashlar.metadata.state.MirrorBook;
+import io.ashlar.metadata.state.MirrorExtras;
+import io.ashlar.metadata.state.MirrorIncoming;
+import io.ashlar.metadata.state.MirrorObservations;
 import io.ashlar.metadata.state.MirrorPoint;
 import io.ashlar.metadata.state.Names;
 import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.metadata.state.VolumeRecord;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,15 +23,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Commands about mirrors (docs/protocol.md, "Mirrors"). */
 final class MirrorRules {
     /** The points that a destination keeps, and the acknowledged ones that a source keeps. */
-    private static final int POINTS_KEPT = 2;
+    static final int POINTS_KEPT = 2;
 
-    private static final String CHANGED = "it has changed meanwhile; try again";
+    private static final String TOO_MANY_POINTS =
+            "too many points are waiting for the peer; wait until it has caught up";
 
     private MirrorRules() {}
 
@@ -55,6 +60,7 @@ final class MirrorRules {
         MirrorEdit edit =
                 new MirrorEdit(
                         step,
+                        command,
                         new Mirror(
                                 command.name(),
                                 command.id(),
@@ -71,7 +77,8 @@ final class MirrorRules {
                                 0,
                                 Mirror.Verification.NONE,
                                 Mirror.Problems.NONE,
-                                false));
+                                false,
+                                MirrorExtras.NONE));
         try {
             edit.require(
                     !book.all().containsKey(command.name()) && book.withId(command.id()).isEmpty(),
@@ -101,10 +108,14 @@ final class MirrorRules {
                     Reason.NOT_FOUND,
                     "the mirror was deleted; list the others with 'ashlar mirror status'");
         }
-        MirrorEdit edit = new MirrorEdit(step, mirror);
+        MirrorEdit edit = new MirrorEdit(step, command, mirror);
         try {
             checkConditions(edit, command);
             dispatch(edit, command.change());
+            if (command.change() instanceof MirrorChange.TakePoint point
+                    && command.expectedRevision() == 0) {
+                recordRequest(edit, point.id());
+            }
         } catch (Refusal refusal) {
             return refusal.toResult(step);
         }
@@ -127,7 +138,7 @@ final class MirrorRules {
         boolean isCurrent =
                 command.expectedRevision() == 0
                         || command.expectedRevision() == edit.before.revision();
-        edit.require(isCurrent && command.held().keySet().equals(toHold), Reason.IN_USE, CHANGED);
+        edit.requireCurrent(isCurrent && command.held().keySet().equals(toHold));
         for (var held : command.held().entrySet()) {
             VolumeRecord volume = edit.volume(held.getKey());
             if (volume.accessEpoch() != held.getValue()) {
@@ -153,49 +164,53 @@ final class MirrorRules {
         switch (change) {
             case MirrorChange.Configure(var settings) -> configure(edit, settings);
             case MirrorChange.SetVolumes(var volumes) -> setVolumes(edit, volumes);
-            case MirrorChange.AddCopy c -> addCopy(edit, c);
+            case MirrorChange.AddCopy c -> MirrorTransferRules.addCopy(edit, c);
             case MirrorChange.TakePoint(var id, long millis) -> takePoint(edit, id, millis);
             case MirrorChange.Acknowledge(var point) -> acknowledge(edit, point);
-            case MirrorChange.Begin c -> begin(edit, c);
-            case MirrorChange.Progress c -> progress(edit, c);
-            case MirrorChange.Finish c -> finish(edit, c);
+            case MirrorChange.Begin c -> MirrorTransferRules.begin(edit, c, MirrorIncoming.NONE);
+            case MirrorChange.BeginWith(var begin, var incoming) ->
+                    MirrorTransferRules.begin(edit, begin, incoming);
+            case MirrorChange.Progress c -> MirrorTransferRules.progress(edit, c);
+            case MirrorChange.Stall(var stream) -> MirrorTransferRules.stall(edit, stream);
+            case MirrorChange.Finish c -> MirrorTransferRules.finish(edit, c);
+            case MirrorChange.Supersede(var receiving) -> supersede(edit, receiving);
+            case MirrorChange.SetSnapshots(boolean areMirrored) ->
+                    edit.next.extras.hasSnapshots = areMirrored;
+            case MirrorChange.AlignSnapshots c -> MirrorSnapshotRules.align(edit, c);
+            case MirrorChange.SetPool(var pool) -> setPool(edit, pool);
             case MirrorChange.Demote(var id, long millis) -> {
                 takePoint(edit, id, millis);
                 edit.next.role = Role.DEMOTED;
             }
             case MirrorChange.Release _ -> {
-                requireRole(edit, Role.DEMOTED);
+                edit.requireRole(Role.DEMOTED);
                 edit.next.role = Role.RELEASED;
             }
             case MirrorChange.Follow _ -> {
-                requireRole(edit, Role.RELEASED, Role.DEMOTED);
+                edit.requireRole(Role.RELEASED, Role.DEMOTED);
                 edit.next.role = Role.DESTINATION;
+                edit.next.extras.requested.clear();
             }
             case MirrorChange.Promote(var from) -> promote(edit, from);
             case MirrorChange.Resync c -> resync(edit, c);
             case MirrorChange.Rehearse(var suffix) -> rehearse(edit, suffix);
-            case MirrorChange.Note(var problems) -> edit.next.problems = problems;
+            case MirrorChange.Note(var problems) -> {
+                requireTexts(edit, problems.error(), problems.peerError());
+                edit.next.problems = problems;
+            }
+            case MirrorChange.Observe(var observed) -> observe(edit, observed);
+            case MirrorChange.Accept _ -> {
+                edit.requireRole(Role.SOURCE);
+                edit.next.extras.inheritedMismatch = "";
+            }
             case MirrorChange.Verify(var verification) -> {
-                requireRole(edit, Role.DESTINATION);
+                edit.requireRole(Role.DESTINATION);
                 newest(edit);
+                requireTexts(edit, verification.mismatch());
                 edit.next.verification = verification;
             }
-            case MirrorChange.Delete(var from) -> {
-                edit.require(edit.before.role() == from, Reason.IN_USE, CHANGED);
-                edit.cancelTransfer();
-                edit.retainVolumes(Set.of());
-            }
+            case MirrorChange.Delete(var from) -> delete(edit, from);
         }
-    }
-
-    private static void requireRole(MirrorEdit edit, Role... roles) throws Refusal {
-        edit.require(
-                List.of(roles).contains(edit.before.role()),
-                Reason.IN_USE,
-                "this cluster's role is "
-                        + edit.before.role().label()
-                        + "; run this where the role is "
-                        + roles[0].label());
     }
 
     private static MirrorPoint newest(MirrorEdit edit) throws Refusal {
@@ -228,7 +243,16 @@ final class MirrorRules {
 
     private static void setVolumes(MirrorEdit edit, SortedMap<VolumeId, UUID> volumes)
             throws Refusal {
-        requireRole(edit, Role.SOURCE);
+        if (dropsOnlyWaiting(edit.before, volumes.keySet())) {
+            edit.requireCurrent(
+                    edit.before.volumes().keySet().stream()
+                            .allMatch(id ->
+                                    volumes.containsKey(id)
+                                            || !edit.state().imports().running().containsKey(id)));
+            edit.retainVolumes(volumes.keySet());
+            return;
+        }
+        edit.requireRole(Role.SOURCE);
         edit.require(
                 !volumes.isEmpty() && volumes.size() <= Limits.VOLUMES_PER_MIRROR_MAX,
                 Reason.INVALID,
@@ -236,111 +260,87 @@ final class MirrorRules {
         edit.retainVolumes(volumes.keySet());
         for (var each : volumes.entrySet()) {
             if (!edit.next.volumes.containsKey(each.getKey())) {
-                add(edit, each.getKey(), each.getValue());
+                edit.add(each.getKey(), each.getValue());
             }
         }
     }
 
-    private static void add(MirrorEdit edit, VolumeId id, UUID key) throws Refusal {
-        ControlState state = edit.step().state();
-        VolumeRecord volume = state.volumes().get(id);
-        if (volume == null || volume.isTrashed()) {
-            edit.accept(VolumeRules.notFound(edit.step(), id));
+    private static boolean dropsOnlyWaiting(Mirror mirror, Set<VolumeId> kept) {
+        Set<VolumeId> dropped = new TreeSet<>(mirror.volumes().keySet());
+        return dropped.containsAll(kept)
+                && dropped.removeAll(kept)
+                && !dropped.isEmpty()
+                && mirror.extras().waiting().containsAll(dropped)
+                && mirror.recoveryPoint().isPresent();
+    }
+
+    /** Only a worker's points are conditional on the revision. */
+    private static void recordRequest(MirrorEdit edit, UUID point) throws Refusal {
+        if (edit.hasExtras()) {
+            edit.require(
+                    edit.next.extras.requested.size() < MirrorLimits.REQUESTED_MAX,
+                    Reason.IN_USE,
+                    TOO_MANY_POINTS);
+            edit.next.extras.requested.add(point);
         }
-        String name = state.nameOf(id);
-        edit.require(
-                !state.mirrors().byVolume().containsKey(id),
-                Reason.IN_USE,
-                name + " is in another mirror; take it out of that one first");
-        edit.require(
-                !state.isIncomplete(id),
-                Reason.IN_USE,
-                name + " is being imported or restored; wait until it is complete");
-        edit.require(
-                !state.mappingBook().snapshotViews().containsKey(id),
-                Reason.INVALID,
-                name + " is a mapped snapshot; mirror a clone of it");
-        edit.require(!edit.next.volumes.containsValue(key), Reason.IN_USE, CHANGED);
-        edit.next.volumes.put(id, key);
     }
 
     private static void takePoint(MirrorEdit edit, UUID id, long millis) throws Refusal {
-        requireRole(edit, Role.SOURCE);
+        edit.requireRole(Role.SOURCE);
         edit.require(
                 edit.before.points().size() < Limits.MIRROR_POINTS_MAX,
                 Reason.IN_USE,
-                "too many points are waiting for the peer; wait until it has caught up");
+                TOO_MANY_POINTS);
         edit.addPoint(id, millis, edit.before.volumes().keySet(), false);
+        if (edit.hasExtras()) {
+            edit.recordAttributes();
+        }
     }
 
     private static void acknowledge(MirrorEdit edit, Optional<UUID> point) throws Refusal {
-        requireRole(edit, Role.SOURCE, Role.DEMOTED);
+        edit.requireRole(Role.SOURCE, Role.DEMOTED);
         edit.next.offeredPool = Optional.empty();
         edit.next.acknowledged = point;
-        point.flatMap(edit.before::point)
-                .ifPresent(common ->
-                        edit.retire(edit.before.points().indexOf(common) + 1 - POINTS_KEPT));
+        List<MirrorPoint> points = edit.before.points();
+        int arrived = arrivedCount(edit.before, point);
+        if (arrived > arrivedCount(edit.before, edit.before.acknowledged())) {
+            edit.next.extras.requested.retainAll(
+                    points.subList(arrived, points.size()).stream().map(MirrorPoint::id).toList());
+        }
+        edit.retire(arrived - POINTS_KEPT);
+    }
+
+    private static void supersede(MirrorEdit edit, UUID receiving) throws Refusal {
+        edit.requireRole(Role.SOURCE, Role.DEMOTED);
+        List<MirrorPoint> pending = edit.before.pendingPoints();
+        int end = edit.before.point(receiving).map(pending::indexOf).orElse(0);
+        edit.requireCurrent(end > 0);
+        edit.retire(pending.subList(0, end));
+    }
+
+    /** The number of points up to and including this one; 0 if it does not exist. */
+    private static int arrivedCount(Mirror mirror, Optional<UUID> point) {
+        return point.flatMap(mirror::point).map(mirror.points()::indexOf).orElse(-1) + 1;
     }
 
     // ---- destination
 
-    private static void addCopy(MirrorEdit edit, MirrorChange.AddCopy change) throws Refusal {
-        requireRole(edit, Role.DESTINATION);
-        Step step = edit.step();
-        edit.accept(ControlStateMachine.apply(step.state(), step.index(), change.creation()));
-        add(edit, new VolumeId(step.state().nextVolumeId()), change.key());
-    }
-
-    private static void begin(MirrorEdit edit, MirrorChange.Begin change) throws Refusal {
-        requireRole(edit, Role.DESTINATION);
+    private static void setPool(MirrorEdit edit, String name) throws Refusal {
+        edit.requireRole(Role.DESTINATION);
+        Optional<Pool> pool = edit.state().poolNamed(name);
         edit.require(
-                !edit.before.isRecovered()
-                        && edit.before.volumes().keySet().containsAll(change.sizes().keySet()),
-                Reason.IN_USE,
-                CHANGED);
-        edit.cancelTransfer();
-        Optional<MirrorPoint> common = change.transfer().base().flatMap(edit.before::point);
-        for (var each : change.sizes().entrySet()) {
-            VolumeId id = each.getKey();
-            long bytes = each.getValue();
-            edit.require(VolumeRules.isSize(bytes), Reason.INVALID, VolumeRules.sizeProblem(bytes));
-            SnapshotRecord base = null;
-            if (change.incremental().contains(id)) {
-                base = common.map(point -> point.snapshotOf(edit.volume(id))).orElse(null);
-                edit.require(base != null && base.bytes() <= bytes, Reason.IN_USE, CHANGED);
-            }
-            edit.beginImport(id, change.transfer().stream(), bytes, base);
+                pool.isPresent(),
+                Reason.NOT_FOUND,
+                "there is no pool " + Names.quoted(name) + "; create it, or name another");
+        for (VolumeId id : edit.before.volumes().keySet()) {
+            edit.require(
+                    edit.volume(id).pool() == pool.orElseThrow().id(),
+                    Reason.IN_USE,
+                    "volume "
+                            + edit.volume(id).name()
+                            + " is in another pool; move each copy with 'ashlar volume move-pool' first");
         }
-        edit.next.transfer = Optional.of(change.transfer());
-    }
-
-    private static Mirror.Transfer running(MirrorEdit edit, UUID stream) throws Refusal {
-        Optional<Mirror.Transfer> transfer =
-                edit.before.transfer().filter(each -> each.stream().equals(stream));
-        edit.require(transfer.isPresent(), Reason.IN_USE, CHANGED);
-        return transfer.orElseThrow();
-    }
-
-    private static void progress(MirrorEdit edit, MirrorChange.Progress change) throws Refusal {
-        Mirror.Transfer old = running(edit, change.stream());
-        edit.next.transfer =
-                Optional.of(
-                        new Mirror.Transfer(
-                                old.stream(),
-                                old.point(),
-                                old.millis(),
-                                old.base(),
-                                change.done()));
-        edit.next.receivedBytes += change.bytes();
-    }
-
-    private static void finish(MirrorEdit edit, MirrorChange.Finish change) throws Refusal {
-        Mirror.Transfer transfer = running(edit, change.stream());
-        SortedSet<VolumeId> written = edit.endTransfer();
-        edit.retainVolumes(written);
-        edit.retire(edit.next.points.size() + 1 - POINTS_KEPT);
-        edit.addPoint(transfer.point(), transfer.millis(), written, false);
-        edit.next.receivedBytes += change.bytes();
+        edit.next.pool = name;
     }
 
     private static void rehearse(MirrorEdit edit, String suffix) throws Refusal {
@@ -361,34 +361,103 @@ final class MirrorRules {
     // ---- changes of role
 
     private static void promote(MirrorEdit edit, Role from) throws Refusal {
-        edit.require(edit.before.role() == from && from != Role.SOURCE, Reason.IN_USE, CHANGED);
-        MirrorPoint point = newest(edit);
+        edit.requireCurrent(edit.before.role() == from && from != Role.SOURCE);
+        Set<VolumeId> kept = new TreeSet<>(newest(edit).layers().keySet());
+        for (VolumeId id : edit.before.extras().waiting()) {
+            if (kept.size() < Limits.VOLUMES_PER_MIRROR_MAX) {
+                kept.add(id);
+            }
+        }
         edit.cancelTransfer();
-        edit.retainVolumes(point.layers().keySet());
+        edit.returnToNewestPoint();
+        edit.dropCopies(kept);
+        edit.next.extras.waiting.clear();
         edit.next.acknowledged = edit.before.recoveryPoint().map(MirrorPoint::id);
         restartAs(edit, Role.SOURCE);
     }
 
     private static void resync(MirrorEdit edit, MirrorChange.Resync change) throws Refusal {
+        Mirror before = edit.before;
         edit.cancelTransfer();
+        edit.returnToNewestPoint();
         Set<VolumeId> withData =
-                edit.before.role() == Role.SOURCE || edit.before.isRecovered()
-                        ? edit.before.volumes().keySet()
+                before.role() == Role.SOURCE || before.isRecovered()
+                        ? before.volumes().keySet()
                         : newest(edit).layers().keySet();
         restartAs(edit, Role.DESTINATION);
+        if (edit.hasExtras()) {
+            prepareResync(edit);
+        }
         edit.addPoint(change.id(), change.millis(), withData, true);
-        if (edit.before.isRecovered()) {
+        if (before.isRecovered()) {
             edit.forgetPoints(); // the snapshots stay, but they may hold half a transfer
             edit.next.isRecovered = false;
         }
     }
 
+    private static void prepareResync(MirrorEdit edit) {
+        Mirror before = edit.before;
+        MirrorExtras.Draft extras = edit.next.extras;
+        if (before.role() != Role.DESTINATION) {
+            // The first point from the peer shows which of them it has after all.
+            extras.waiting.addAll(before.unconfirmedVolumes());
+            edit.recordAttributes();
+        }
+        if (before.isRecovered() || !extras.inheritedMismatch.isEmpty()) {
+            MirrorSnapshotRules.setAside(edit);
+        }
+        // The peer may never have had them, so their absence there must not delete them.
+        extras.sharedSnapshots.clear();
+        extras.requested.clear();
+        edit.retire(edit.next.points.size() - Limits.MIRROR_POINTS_MAX);
+    }
+
     private static void restartAs(MirrorEdit edit, Role role) {
-        if (!edit.before.verification().mismatch().isEmpty()) {
+        String mismatch =
+                role == Role.SOURCE
+                        ? edit.before.verification().mismatch()
+                        : edit.before.mismatch();
+        if (!mismatch.isEmpty()) {
             edit.forgetPoints(); // they must not be the base of a difference
+            if (edit.hasExtras()) {
+                edit.next.extras.inheritedMismatch = mismatch;
+            }
         }
         edit.next.role = role;
         edit.next.verification = Mirror.Verification.NONE;
         edit.next.problems = Mirror.Problems.NONE;
+    }
+
+    private static void delete(MirrorEdit edit, Role from) throws Refusal {
+        Mirror before = edit.before;
+        edit.requireCurrent(before.role() == from);
+        edit.cancelTransfer();
+        edit.returnToNewestPoint();
+        if (edit.hasExtras() && from == Role.DESTINATION && !before.isRecovered()) {
+            Set<VolumeId> complete = new TreeSet<>(before.extras().waiting());
+            before.newest().ifPresent(point -> complete.addAll(point.layers().keySet()));
+            edit.dropCopies(complete);
+        }
+        edit.retainVolumes(Set.of());
+    }
+
+    // ---- the worker's findings
+
+    private static void observe(MirrorEdit edit, MirrorObservations observed) throws Refusal {
+        requireTexts(edit, observed.snapshotError(), observed.peerWarning());
+        edit.require(
+                observed.namesOnPeer().values().stream().allMatch(Projects::isWellFormed),
+                Reason.INVALID,
+                "a name of the peer is not valid here; rename its volume");
+        edit.next.extras.observed = observed;
+    }
+
+    private static void requireTexts(MirrorEdit edit, String... texts) throws Refusal {
+        edit.require(
+                !edit.hasExtras()
+                        || Stream.of(texts)
+                                .allMatch(text -> text.length() <= MirrorLimits.TEXT_MAX),
+                Reason.INVALID,
+                "a message has more than " + MirrorLimits.TEXT_MAX + " characters; shorten it");
     }
 }

@@ -5,9 +5,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -40,7 +43,8 @@ public record Mirror(
         long receivedBytes,
         Verification verification,
         Problems problems,
-        boolean isRecovered) {
+        boolean isRecovered,
+        MirrorExtras extras) {
     /** Only a source serves hosts. */
     public enum Role {
         SOURCE,
@@ -140,6 +144,62 @@ public record Mirror(
                 : newest().filter(point -> !point.isAbandoned());
     }
 
+    /** A source's points that are not known to have arrived, oldest first. */
+    public List<MirrorPoint> pendingPoints() {
+        return role.sends()
+                ? points.subList(recoveryPoint().map(points::indexOf).orElse(-1) + 1, points.size())
+                : List.of();
+    }
+
+    /** A source's volumes of which the peer is not known to have a complete copy. */
+    public SortedSet<VolumeId> unconfirmedVolumes() {
+        SortedSet<VolumeId> unconfirmed = new TreeSet<>(volumes.keySet());
+        recoveryPoint().ifPresent(point -> unconfirmed.removeAll(point.layers().keySet()));
+        return unconfirmed;
+    }
+
+    /** Its volumes that a backup policy of this cluster covers while it is the source. */
+    public SortedSet<VolumeId> backedUp(ControlState state) {
+        SortedSet<VolumeId> covered = new TreeSet<>(volumes.keySet());
+        covered.removeIf(id -> {
+            VolumeRecord volume = Objects.requireNonNull(state.volumes().get(id));
+            return state.backups().policies().values().stream()
+                    .noneMatch(policy ->
+                            policy.volumes().contains(id)
+                                    || policy.settings().selection().selects(volume));
+        });
+        return covered;
+    }
+
+    /** The same for snapshot schedules. */
+    public SortedSet<VolumeId> scheduled(ControlState state) {
+        SortedSet<VolumeId> covered = new TreeSet<>(volumes.keySet());
+        covered.removeIf(id ->
+                state.schedules().values().stream()
+                        .noneMatch(schedule -> schedule.volumes().contains(id)));
+        return covered;
+    }
+
+    /** Where the contents are known to differ from what the source had; empty if they are not. */
+    public String mismatch() {
+        return verification.mismatch().isEmpty()
+                ? extras.inheritedMismatch()
+                : verification.mismatch();
+    }
+
+    /** The age of the {@link #recoveryPoint}, or without one, for how long there has been none. */
+    public long exposureMillis(long nowMillis) {
+        long recorded = extras.observed().noPointSinceMillis();
+        // Format version 2 does not record it.
+        long since =
+                recorded != 0
+                        ? recorded
+                        : newest().map(MirrorPoint::millis)
+                                .or(() -> transfer.map(Transfer::millis))
+                                .orElse(nowMillis);
+        return lagMillis(nowMillis).orElse(Math.max(0, nowMillis - since));
+    }
+
     /** The age of the {@link #recoveryPoint}. */
     public Optional<Long> lagMillis(long nowMillis) {
         return recoveryPoint().map(point -> Math.max(0, nowMillis - point.millis()));
@@ -149,17 +209,24 @@ public record Mirror(
     public Mirror recovered() {
         Draft next = new Draft(this);
         next.isRecovered = role != Role.SOURCE;
+        // Only format version 3 has attributes.
+        if (role == Role.DEMOTED && !extras.attributes().isEmpty()) {
+            next.extras.waiting.addAll(unconfirmedVolumes());
+        }
         next.role = next.isRecovered ? Role.DESTINATION : Role.SOURCE;
         next.points.clear();
         next.acknowledged = Optional.empty();
         next.transfer = Optional.empty();
         next.verification = Verification.NONE;
+        next.extras.displaced.clear();
+
         return next.done();
     }
 
     /** A mutable copy, which becomes the next revision. */
     public static final class Draft {
         private final Mirror from;
+        public String pool;
         public Role role;
         public final SortedMap<VolumeId, UUID> volumes;
         public Settings settings;
@@ -171,9 +238,11 @@ public record Mirror(
         public Verification verification;
         public Problems problems;
         public boolean isRecovered;
+        public final MirrorExtras.Draft extras;
 
         public Draft(Mirror from) {
             this.from = from;
+            pool = from.pool;
             role = from.role;
             volumes = new TreeMap<>(from.volumes);
             settings = from.settings;
@@ -185,6 +254,7 @@ public record Mirror(
             verification = from.verification;
             problems = from.problems;
             isRecovered = from.isRecovered;
+            extras = new MirrorExtras.Draft(from.extras);
         }
 
         public Mirror done() {
@@ -192,7 +262,7 @@ public record Mirror(
                     from.name,
                     from.id,
                     from.peer,
-                    from.pool,
+                    pool,
                     from.revision + 1,
                     role,
                     volumes,
@@ -204,7 +274,8 @@ public record Mirror(
                     receivedBytes,
                     verification,
                     problems,
-                    isRecovered);
+                    isRecovered,
+                    extras.done(volumes.keySet(), transfer.isPresent()));
         }
     }
 }

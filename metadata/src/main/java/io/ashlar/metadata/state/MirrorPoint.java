@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record MirrorPoint(
         UUID id, long millis, SortedMap<VolumeId, Long> layers, boolean isAbandoned) {
+    /** A snapshot is deleted with its point only if its name still starts like this. */
+    public static final String PREFIX = "mirror-";
+
+    /** Of the snapshots in which a resync keeps the former contents. */
+    public static final String RESYNC_PREFIX = "before-resync-";
+
     public MirrorPoint {
         layers = Collections.unmodifiableSortedMap(new TreeMap<>(layers));
     }
@@ -31,5 +37,11 @@ public record MirrorPoint(
         TreeMap<VolumeId, Long> left = new TreeMap<>(layers);
         left.remove(volume);
         return new MirrorPoint(id, millis, left, isAbandoned);
+    }
+
+    /** Whether one of its snapshots cannot be deleted now. */
+    public boolean isNeededByPoolMove(ControlState state) {
+        return layers.entrySet().stream()
+                .anyMatch(each -> PoolMoves.needs(state, each.getKey(), each.getValue()));
     }
 }

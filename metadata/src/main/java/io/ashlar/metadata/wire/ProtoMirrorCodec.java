@@ -7,6 +7,7 @@ import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.MirrorBook;
+import io.ashlar.metadata.state.MirrorExtras;
 import io.ashlar.metadata.state.MirrorPeer;
 import io.ashlar.metadata.state.MirrorPoint;
 import io.ashlar.metadata.wire.proto.Proto;
@@ -94,6 +95,9 @@ final class ProtoMirrorCodec {
                     .addAllLayers(toMessages(point.layers()))
                     .setIsAbandoned(point.isAbandoned());
         }
+        if (!mirror.extras().equals(MirrorExtras.NONE)) {
+            message.setExtras(ProtoMirrorExtrasCodec.toMessage(mirror.extras()));
+        }
         mirror.acknowledged().ifPresent(point -> message.setAcknowledged(toMessage(point)));
         mirror.transfer().ifPresent(transfer -> message.setTransfer(toMessage(transfer)));
         return message;
@@ -123,7 +127,8 @@ final class ProtoMirrorCodec {
                 message.getReceivedBytes(),
                 read(message.getVerification()),
                 read(message.getProblems()),
-                message.getIsRecovered());
+                message.getIsRecovered(),
+                ProtoMirrorExtrasCodec.read(message.getExtras()));
     }
 
     static Proto.MirrorRole toMessage(Mirror.Role role) {

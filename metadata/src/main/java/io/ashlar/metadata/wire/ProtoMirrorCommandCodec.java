@@ -70,15 +70,7 @@ final class ProtoMirrorCommandCodec {
                 c.point().ifPresent(point -> acknowledge.setPoint(toMessage(point)));
                 yield message.setAcknowledge(acknowledge);
             }
-            case MirrorChange.Begin c ->
-                    message.setBegin(
-                            Proto.BeginMirrorTransfer.newBuilder()
-                                    .setTransfer(toMessage(c.transfer()))
-                                    .addAllSizes(toMessages(c.sizes()))
-                                    .addAllIncremental(
-                                            c.incremental().stream()
-                                                    .map(VolumeId::value)
-                                                    .toList()));
+            case MirrorChange.Begin c -> message.setBegin(begin(c));
             case MirrorChange.Progress c ->
                     message.setProgress(
                             Proto.MirrorProgress.newBuilder()
@@ -100,7 +92,35 @@ final class ProtoMirrorCommandCodec {
             case MirrorChange.Note c -> message.setNote(toMessage(c.problems()));
             case MirrorChange.Verify c -> message.setVerify(toMessage(c.verification()));
             case MirrorChange.Delete c -> message.setDelete(toMessage(c.from()));
+            case MirrorChange.BeginWith c ->
+                    message.setBeginWith(
+                            Proto.BeginMirrorTransferWith.newBuilder()
+                                    .setBegin(begin(c.begin()))
+                                    .setIncoming(ProtoMirrorExtrasCodec.toMessage(c.incoming())));
+            case MirrorChange.Stall c -> message.setStall(toMessage(c.stream()));
+            case MirrorChange.Supersede c -> message.setSupersede(toMessage(c.receiving()));
+            case MirrorChange.Observe c ->
+                    message.setObserve(ProtoMirrorExtrasCodec.toMessage(c.observed()));
+            case MirrorChange.SetSnapshots c -> message.setSetSnapshots(c.areMirrored());
+            case MirrorChange.AlignSnapshots c ->
+                    message.setAlignSnapshots(ProtoMirrorExtrasCodec.toMessage(c));
+            case MirrorChange.SetPool c -> message.setSetPool(c.pool());
+            case MirrorChange.Accept _ -> message.setAccept(Proto.NoArguments.getDefaultInstance());
         };
+    }
+
+    private static Proto.BeginMirrorTransfer.Builder begin(MirrorChange.Begin c) {
+        return Proto.BeginMirrorTransfer.newBuilder()
+                .setTransfer(toMessage(c.transfer()))
+                .addAllSizes(toMessages(c.sizes()))
+                .addAllIncremental(c.incremental().stream().map(VolumeId::value).toList());
+    }
+
+    private static MirrorChange.Begin begin(Proto.BeginMirrorTransfer message) {
+        return new MirrorChange.Begin(
+                read(message.getTransfer()),
+                read(message.getSizesList()),
+                new TreeSet<>(message.getIncrementalList().stream().map(VolumeId::new).toList()));
     }
 
     private static Proto.NewMirrorPoint.Builder point(UUID id, long millis) {
@@ -131,14 +151,7 @@ final class ProtoMirrorCommandCodec {
                             optional(
                                     m.getAcknowledge().hasPoint(),
                                     uuid(m.getAcknowledge().getPoint())));
-            case BEGIN ->
-                    new MirrorChange.Begin(
-                            read(m.getBegin().getTransfer()),
-                            read(m.getBegin().getSizesList()),
-                            new TreeSet<>(
-                                    m.getBegin().getIncrementalList().stream()
-                                            .map(VolumeId::new)
-                                            .toList()));
+            case BEGIN -> begin(m.getBegin());
             case PROGRESS ->
                     new MirrorChange.Progress(
                             uuid(m.getProgress().getStream()),
@@ -158,6 +171,17 @@ final class ProtoMirrorCommandCodec {
             case NOTE -> new MirrorChange.Note(read(m.getNote()));
             case VERIFY -> new MirrorChange.Verify(read(m.getVerify()));
             case DELETE -> new MirrorChange.Delete(read(m.getDelete()));
+            case BEGIN_WITH ->
+                    new MirrorChange.BeginWith(
+                            begin(m.getBeginWith().getBegin()),
+                            ProtoMirrorExtrasCodec.read(m.getBeginWith().getIncoming()));
+            case STALL -> new MirrorChange.Stall(uuid(m.getStall()));
+            case SUPERSEDE -> new MirrorChange.Supersede(uuid(m.getSupersede()));
+            case OBSERVE -> new MirrorChange.Observe(ProtoMirrorExtrasCodec.read(m.getObserve()));
+            case SET_SNAPSHOTS -> new MirrorChange.SetSnapshots(m.getSetSnapshots());
+            case ALIGN_SNAPSHOTS -> ProtoMirrorExtrasCodec.read(m.getAlignSnapshots());
+            case SET_POOL -> new MirrorChange.SetPool(m.getSetPool());
+            case ACCEPT -> new MirrorChange.Accept();
             case CHANGE_NOT_SET ->
                     throw new WireFormatException("a mirror's change without a kind");
         };

@@ -175,7 +175,7 @@ final class ProtoVolumeCodec {
         return state.withVolumes(changed);
     }
 
-    private static List<Proto.Label> toMessages(SortedMap<String, String> labels) {
+    static List<Proto.Label> toMessages(SortedMap<String, String> labels) {
         return labels.entrySet().stream()
                 .map(label ->
                         Proto.Label.newBuilder()
@@ -185,7 +185,7 @@ final class ProtoVolumeCodec {
                 .toList();
     }
 
-    private static SortedMap<String, String> labels(List<Proto.Label> messages) {
+    static SortedMap<String, String> labels(List<Proto.Label> messages) {
         TreeMap<String, String> labels = new TreeMap<>();
         messages.forEach(label -> labels.put(label.getKey(), label.getValue()));
         return labels;

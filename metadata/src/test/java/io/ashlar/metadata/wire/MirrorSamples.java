@@ -4,12 +4,19 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.MirrorChange;
 import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorAttributes;
 import io.ashlar.metadata.state.MirrorBook;
+import io.ashlar.metadata.state.MirrorExtras;
+import io.ashlar.metadata.state.MirrorIncoming;
+import io.ashlar.metadata.state.MirrorObservations;
 import io.ashlar.metadata.state.MirrorPeer;
 import io.ashlar.metadata.state.MirrorPoint;
+import io.ashlar.metadata.state.MirrorSnapshot;
+import io.ashlar.metadata.state.QosLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -38,9 +45,57 @@ public final class MirrorSamples {
             new Mirror.Verification(Optional.of(Mirror.Cursor.START), 12, "m");
     private static final Mirror.Problems PROBLEMS = new Mirror.Problems(true, "e", "p");
 
+    private static final MirrorSnapshot SNAPSHOT =
+            new MirrorSnapshot(POINT, "monday", 19, true, new TreeMap<>(Map.of("why", "release")));
+
     private MirrorSamples() {}
 
+    /** With the state of format version 2. */
     public static MirrorBook book(VolumeId volume) {
+        return book(volume, MirrorExtras.NONE);
+    }
+
+    static MirrorBook bookWithExtras(VolumeId volume) {
+        return book(
+                volume,
+                new MirrorExtras(
+                        attributes(volume),
+                        List.of(POINT),
+                        new TreeSet<>(List.of(volume)),
+                        new TreeMap<>(Map.of(new VolumeId(20), "old")),
+                        "i",
+                        incoming(volume),
+                        true,
+                        true,
+                        new TreeMap<>(Map.of(volume, new TreeSet<>(List.of(21L)))),
+                        new TreeMap<>(Map.of(volume, 22L)),
+                        observations(volume)));
+    }
+
+    private static SortedMap<VolumeId, MirrorAttributes> attributes(VolumeId volume) {
+        return new TreeMap<>(
+                Map.of(
+                        volume,
+                        new MirrorAttributes(
+                                "db",
+                                new TreeMap<>(Map.of("app", "shop")),
+                                new QosLimits(23, 1 << 20, 24))));
+    }
+
+    private static MirrorIncoming incoming(VolumeId volume) {
+        return new MirrorIncoming(
+                attributes(volume),
+                Optional.of(SNAPSHOT),
+                new TreeMap<>(Map.of(volume, new MirrorIncoming.Base(POINT, 25))));
+    }
+
+    private static MirrorObservations observations(VolumeId volume) {
+        var volumes = new TreeSet<>(List.of(volume));
+        return new MirrorObservations(
+                26, volumes, volumes, new TreeMap<>(Map.of(volume, "logs")), "s", "w");
+    }
+
+    private static MirrorBook book(VolumeId volume, MirrorExtras extras) {
         return MirrorBook.of(
                 List.of(PEER),
                 List.of(
@@ -65,7 +120,8 @@ public final class MirrorSamples {
                                 18,
                                 VERIFICATION,
                                 PROBLEMS,
-                                true)));
+                                true,
+                                extras)));
     }
 
     static Stream<Command.Version2> commands() {
@@ -90,7 +146,21 @@ public final class MirrorSamples {
                         new MirrorChange.Rehearse("-r"),
                         new MirrorChange.Note(PROBLEMS),
                         new MirrorChange.Verify(VERIFICATION),
-                        new MirrorChange.Delete(Mirror.Role.SOURCE));
+                        new MirrorChange.Delete(Mirror.Role.SOURCE),
+                        new MirrorChange.BeginWith(
+                                new MirrorChange.Begin(
+                                        TRANSFER, numbers, new TreeSet<>(keys.keySet())),
+                                incoming(new VolumeId(1))),
+                        new MirrorChange.Stall(POINT),
+                        new MirrorChange.Supersede(POINT),
+                        new MirrorChange.Observe(observations(new VolumeId(1))),
+                        new MirrorChange.SetSnapshots(true),
+                        new MirrorChange.AlignSnapshots(
+                                new VolumeId(1),
+                                new TreeMap<>(Map.of(7L, SNAPSHOT)),
+                                new TreeSet<>(List.of(8L))),
+                        new MirrorChange.SetPool("hdd"),
+                        new MirrorChange.Accept());
         return Stream.concat(
                 Stream.of(
                         new Command.SetMirrorPeer(PEER, Optional.of(PEER)),

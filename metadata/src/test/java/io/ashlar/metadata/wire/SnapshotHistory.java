@@ -469,6 +469,9 @@ final class SnapshotHistory {
         ControlState state = snapshot.state();
         state = state.withVersions(state.versions().withActive(3));
         state =
+                state.withMirrors(
+                        MirrorSamples.bookWithExtras(state.mirrors().byVolume().firstKey()));
+        state =
                 after(
                                 new Snapshot(state, snapshot.sessions()),
                                 BackupSamples.ofVersion3(

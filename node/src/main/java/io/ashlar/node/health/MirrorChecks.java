@@ -21,12 +21,10 @@ public final class MirrorChecks {
                                 start + " has diverged from peer " + mirror.peer(),
                                 "run 'ashlar mirror resync' on the cluster whose data is to be replaced; it is kept as snapshots"));
             }
-            if (!mirror.verification().mismatch().isEmpty()) {
+            if (!mirror.mismatch().isEmpty()) {
                 raise.accept(
                         HealthCode.MIRROR_MISMATCH.about(
-                                subject,
-                                start + ": " + mirror.verification().mismatch(),
-                                "copy it again with 'ashlar mirror resync'"));
+                                subject, start + ": " + mirror.mismatch(), mismatchRemedy(mirror)));
             }
             error(mirror)
                     .ifPresent(error ->
@@ -40,19 +38,33 @@ public final class MirrorChecks {
                         HealthCode.MIRROR_LAGGING.about(
                                 subject, start + " is paused", "run 'ashlar mirror resume'"));
             } else if (isLagging(mirror, survey.nowMillis())) {
-                Instant point =
-                        Instant.ofEpochSecond(mirror.recoveryPoint().orElseThrow().millis() / 1000);
+                String point =
+                        mirror.recoveryPoint()
+                                .map(each ->
+                                        "its recovery point is "
+                                                + Instant.ofEpochSecond(each.millis() / 1000))
+                                .orElse("it has no recovery point yet");
                 raise.accept(
                         HealthCode.MIRROR_LAGGING.about(
                                 subject,
-                                start + " misses its RPO: its recovery point is " + point,
+                                start + " misses its RPO: " + point,
                                 "check the link and the clocks, or raise its rate limit or its RPO"));
             }
+            MirrorGaps.of(survey.state(), mirror).forEach(raise);
         }
     }
 
+    private static String mismatchRemedy(Mirror mirror) {
+        if (mirror.role().sends()) {
+            return "this cluster serves that data: replace it by the peer's with 'ashlar mirror resync', or check it and run 'ashlar mirror accept'";
+        }
+        return mirror.verification().mismatch().isEmpty() && mirror.recoveryPoint().isEmpty()
+                ? "wait until the resync is complete"
+                : "copy it again with 'ashlar mirror resync'";
+    }
+
     public static boolean isLagging(Mirror mirror, long nowMillis) {
-        return mirror.lagMillis(nowMillis).orElse(0L) > mirror.settings().rpoSeconds() * 1000;
+        return mirror.exposureMillis(nowMillis) > mirror.settings().rpoSeconds() * 1000;
     }
 
     /** This cluster's failure or else the peer's, as "problem; remedy". */

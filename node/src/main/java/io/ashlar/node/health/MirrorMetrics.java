@@ -15,11 +15,8 @@ public final class MirrorMetrics {
         var text = new PrometheusText();
         text.gauge(
                 "ashlar_mirror_lag_seconds",
-                "age of the newest point on both clusters; absent without one");
-        book.all()
-                .forEach((name, mirror) ->
-                        mirror.lagMillis(nowMillis)
-                                .ifPresent(lag -> text.sample(lag / 1000, "mirror", name)));
+                "age of the newest point on both clusters, or the time without one");
+        samples(text, book, mirror -> mirror.exposureMillis(nowMillis) / 1000);
         text.gauge("ashlar_mirror_rpo_seconds", "the lag that should not be exceeded");
         samples(text, book, mirror -> mirror.settings().rpoSeconds());
         text.gauge("ashlar_mirror_source", "1 if this cluster serves the volumes to hosts");

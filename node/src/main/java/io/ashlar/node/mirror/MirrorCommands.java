@@ -16,6 +16,7 @@ import io.ashlar.node.api.volumes.VolumeHandlers;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
 
@@ -50,13 +51,19 @@ public final class MirrorCommands {
         }
     }
 
-    /** Throws an {@link ApiException} if this cluster cannot have copies of a peer's volumes. */
-    public void checkCopies(List<PeerVolume> copies, String pool) {
+    /**
+     * Throws an {@link ApiException} if this cluster cannot have copies of a peer's volumes.
+     *
+     * @param yielding the volumes that a point can rename
+     */
+    public void checkCopies(List<PeerVolume> copies, String pool, Set<VolumeId> yielding) {
         ControlState state = control.newest();
         VolumeHandlers.pool(state, pool);
         for (PeerVolume copy : copies) {
             String name = String.valueOf(copy.name());
-            if (state.volumeNamed(name).isPresent()) {
+            if (state.volumeNamed(name)
+                    .filter(other -> !yielding.contains(other.id()))
+                    .isPresent()) {
                 throw new ApiException(
                         409,
                         "exists",
@@ -71,9 +78,15 @@ public final class MirrorCommands {
         }
     }
 
+    /** Throws what {@link #submit} would, for a change that needs no barrier. */
+    public void check(Mirror mirror, MirrorChange change) {
+        control.check(
+                new Command.ChangeMirror(mirror.id(), 0, Collections.emptySortedMap(), change));
+    }
+
     /** The command that creates the copy of a peer's volume. */
     Command creation(PeerVolume volume, long bytes, String pool) {
-        checkCopies(List.of(volume), pool);
+        checkCopies(List.of(volume), pool, Set.of());
         return volumes.creation(
                 new VolumeSchemas.CreateVolume(
                         volume.name(),

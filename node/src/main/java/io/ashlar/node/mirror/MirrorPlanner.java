@@ -1,24 +1,20 @@
 package io.ashlar.node.mirror;
 
+import io.ashlar.api.MirrorSchemas.PeerExtras;
 import io.ashlar.api.MirrorSchemas.PeerPoint;
 import io.ashlar.api.MirrorSchemas.PeerReport;
 import io.ashlar.api.MirrorSchemas.PeerVolume;
-import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.MirrorChange;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ImportRecord;
 import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.Mirror.Role;
 import io.ashlar.metadata.state.MirrorPoint;
+import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Decides one side's next step (docs/protocol.md, "Mirrors"). Pure.
+ * Decides one side's next step (docs/protocol.md, "Mirrors"). It changes nothing.
  *
  * <p>The peer's report must have been requested after the local state was read, and a change must
  * be conditional on that state's revision.
@@ -43,12 +39,21 @@ final class MirrorPlanner {
     private final Mirror mirror;
     private final PeerReport own;
     private final PeerReport peer;
+    private final PeerDetails details;
+    private final TransferFailures failures;
 
-    MirrorPlanner(ControlState state, Mirror mirror, PeerReport peer) {
+    MirrorPlanner(
+            ControlState state,
+            Mirror mirror,
+            PeerReport peer,
+            PeerDetails details,
+            TransferFailures failures) {
         this.state = state;
         this.mirror = mirror;
         this.own = PeerReports.of(state, mirror);
         this.peer = peer;
+        this.details = details;
+        this.failures = failures;
     }
 
     /**
@@ -85,21 +90,55 @@ final class MirrorPlanner {
         if (mirror.offeredPool().isPresent() || !common.equals(mirror.acknowledged())) {
             return new Change(new MirrorChange.Acknowledge(common));
         }
+        PeerExtras extras = own.extras() == null ? null : peer.extras();
+        if (extras != null && extras.receiving() != null && hasPassedOver(extras.receiving())) {
+            return new Change(new MirrorChange.Supersede(extras.receiving()));
+        }
         if (mirror.role() == Role.DEMOTED) {
             return PeerReports.haveSameNewest(own, peer) && !peer.mismatched()
                     ? new Change(new MirrorChange.Release())
                     : Plain.WAIT;
         }
-        boolean isDue = mirror.newest().map(point -> isSuperseded(point, nowMillis)).orElse(true);
+        boolean isStalled = extras != null && extras.stalled();
+        boolean isDue =
+                mirror.newest()
+                        .map(point ->
+                                isSuperseded(point, nowMillis)
+                                        || (isStalled
+                                                && isReceiving(point)
+                                                && isOld(point, nowMillis)))
+                        .orElse(true);
         return isDue && !isPaused()
                 ? new Change(new MirrorChange.TakePoint(newId, nowMillis))
                 : Plain.WAIT;
     }
 
+    /** Whether a pending point is older than the one that the destination receives. */
+    private boolean hasPassedOver(UUID receiving) {
+        List<MirrorPoint> pending = mirror.pendingPoints();
+        return pending
+                .subList(
+                        0,
+                        mirror.point(receiving)
+                                .map(pending::indexOf)
+                                .filter(at -> at > 0)
+                                .orElse(0))
+                .stream()
+                .anyMatch(point -> !point.isNeededByPoolMove(state));
+    }
+
+    private boolean isReceiving(MirrorPoint point) {
+        return peer.extras() != null && point.id().equals(peer.extras().receiving());
+    }
+
+    private boolean isOld(MirrorPoint point, long nowMillis) {
+        return Math.abs(nowMillis - point.millis()) >= mirror.settings().intervalMillis();
+    }
+
     /** Points do not queue up: the next one waits until this one has arrived. */
     private boolean isSuperseded(MirrorPoint newest, long nowMillis) {
         return PeerReports.hasNewest(peer, own)
-                && (Math.abs(nowMillis - newest.millis()) >= mirror.settings().intervalMillis()
+                && (isOld(newest, nowMillis)
                         || !PeerReports.haveSameNewest(own, peer)
                         || !newest.layers().keySet().equals(mirror.volumes().keySet()));
     }
@@ -109,63 +148,14 @@ final class MirrorPlanner {
         if (!settings.equals(mirror.settings())) {
             return new Change(new MirrorChange.Configure(settings));
         }
+        boolean hasSnapshots =
+                own.extras() != null && peer.extras() != null && peer.extras().snapshots();
+        if (hasSnapshots != mirror.extras().hasSnapshots()) {
+            return new Change(new MirrorChange.SetSnapshots(hasSnapshots));
+        }
         if (isPaused() || peer.points().isEmpty()) {
             return Plain.WAIT;
         }
-        if (mirror.transfer().filter(this::isAvailable).isPresent()) {
-            return Plain.RECEIVE;
-        }
-        return PeerReports.hasNewest(own, peer)
-                ? Plain.WAIT
-                : begin(peer.points().getLast(), stream);
-    }
-
-    /** Whether the source still has all snapshots that the transfer reads. */
-    private boolean isAvailable(Mirror.Transfer transfer) {
-        Optional<PeerPoint> target = PeerReports.find(peer, transfer.point());
-        Optional<PeerPoint> base = transfer.base().flatMap(id -> PeerReports.find(peer, id));
-        return target.isPresent()
-                && mirror.volumes().entrySet().stream()
-                        .allMatch(each -> {
-                            ImportRecord running = state.imports().running().get(each.getKey());
-                            return running == null
-                                    || (has(target, each.getValue())
-                                            && (running.base() == 0 || has(base, each.getValue())));
-                        });
-    }
-
-    private static boolean has(Optional<PeerPoint> point, UUID key) {
-        return point.filter(each -> each.sizes().containsKey(key)).isPresent();
-    }
-
-    private Step begin(PeerPoint target, UUID stream) {
-        Optional<PeerPoint> base = PeerReports.common(peer, own);
-        Optional<PeerPoint> ownBase = base.flatMap(point -> PeerReports.find(own, point.id()));
-        SortedMap<VolumeId, Long> sizes = new TreeMap<>();
-        SortedSet<VolumeId> incremental = new TreeSet<>();
-        for (PeerVolume volume : peer.volumes()) {
-            Long bytes = target.sizes().get(volume.key());
-            if (bytes == null) {
-                continue;
-            }
-            VolumeId id = mirror.volume(volume.key()).orElse(null);
-            if (id == null) {
-                return new CreateCopy(volume, bytes);
-            }
-            sizes.put(id, bytes);
-            Optional<Long> baseBytes = ownBase.map(point -> point.sizes().get(volume.key()));
-            if (has(base, volume.key())
-                    && baseBytes.filter(former -> former <= bytes).isPresent()) {
-                incremental.add(id);
-            }
-        }
-        var transfer =
-                new Mirror.Transfer(
-                        stream,
-                        target.id(),
-                        target.millis(),
-                        base.map(PeerPoint::id),
-                        Mirror.Cursor.START);
-        return new Change(new MirrorChange.Begin(transfer, sizes, incremental));
+        return new TransferPlanner(state, mirror, own, peer, details, failures).next(stream);
     }
 }

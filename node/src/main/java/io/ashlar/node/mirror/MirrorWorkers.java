@@ -1,6 +1,7 @@
 package io.ashlar.node.mirror;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.WallClock;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.NodeRecord;
@@ -15,12 +16,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs this node's share of the mirrors. Each goes to one of the live nodes by rendezvous hashing.
  * Nodes may disagree about that: two workers of a mirror are safe, only slower.
  */
 public final class MirrorWorkers {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorWorkers.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration ALIVE = Duration.ofSeconds(5);
 
@@ -41,10 +45,18 @@ public final class MirrorWorkers {
         try {
             while (true) {
                 Thread.sleep(PERIOD);
-                assign(ownMirrors());
+                reassign();
             }
         } catch (InterruptedException _) {
             assign(Set.of());
+        }
+    }
+
+    private void reassign() {
+        try {
+            assign(ownMirrors());
+        } catch (RuntimeException | Error e) {
+            LOG.error("cannot assign the mirrors to this node's workers", e);
         }
     }
 
@@ -87,6 +99,11 @@ public final class MirrorWorkers {
                         _ ->
                                 Thread.ofVirtual()
                                         .name("mirror")
-                                        .start(new MirrorWorker(services, id))));
+                                        .start(
+                                                new MirrorWorker(
+                                                        services,
+                                                        id,
+                                                        System::nanoTime,
+                                                        WallClock.system()))));
     }
 }

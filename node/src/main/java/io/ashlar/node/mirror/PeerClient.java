@@ -2,11 +2,13 @@ package io.ashlar.node.mirror;
 
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.MirrorSchemas;
+import io.ashlar.api.MirrorSchemas.PeerAttributes;
 import io.ashlar.api.MirrorSchemas.PeerReport;
+import io.ashlar.api.MirrorSchemas.PeerSnapshot;
 import io.ashlar.api.PlainHttp;
 import io.ashlar.api.SnapshotSchemas;
 import io.ashlar.common.Reason;
-import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.command.MirrorLimits;
 import io.ashlar.metadata.state.MirrorPeer;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.ApiResponse;
@@ -41,6 +43,12 @@ import tools.jackson.core.JacksonException;
  */
 public final class PeerClient implements AutoCloseable {
     static final int READS_MAX = 16;
+
+    /** The code of a failure that says nothing about the request itself. */
+    static final String UNREACHABLE = "peer_unreachable";
+
+    /** The code of the peer's own error responses. */
+    public static final String REFUSED = "peer_refused";
 
     private static final int SHORT_REQUESTS_MAX = 4;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(4);
@@ -100,7 +108,21 @@ public final class PeerClient implements AutoCloseable {
         return report;
     }
 
-    /** One volume of one of the peer's points. */
+    List<PeerAttributes> attributes(UUID mirror, UUID point) {
+        return List.of(
+                parse(
+                        read("/v1/peer/mirrors/" + mirror + "/points/" + point),
+                        PeerAttributes[].class));
+    }
+
+    List<PeerSnapshot> snapshots(UUID mirror, UUID key) {
+        return List.of(
+                parse(
+                        read("/v1/peer/mirrors/" + mirror + "/snapshots/" + key),
+                        PeerSnapshot[].class));
+    }
+
+    /** One volume of one of the peer's points, or a user's snapshot by its reference. */
     record Remote(UUID mirror, UUID point, UUID key) {
         String path() {
             return "/v1/peer/mirrors/" + mirror + "/points/" + point + "/" + key;
@@ -220,15 +242,15 @@ public final class PeerClient implements AutoCloseable {
         ClusterSchemas.Failure failure = parse(response.body(), ClusterSchemas.Failure.class);
         return new ApiException(
                 409,
-                "peer_refused",
+                REFUSED,
                 "peer " + name + ": " + printable(failure.message()),
                 printable(failure.remedy()));
     }
 
     /** The peer's text reaches logs, terminals and the control state. */
-    static String printable(@Nullable String text) {
+    public static String printable(@Nullable String text) {
         String plain = String.valueOf(text).replaceAll("[^ -~]", "?");
-        return plain.substring(0, Math.min(plain.length(), Limits.BACKUP_ERROR_MAX));
+        return plain.substring(0, Math.min(plain.length(), MirrorLimits.TEXT_MAX));
     }
 
     private <T> T parse(byte[] body, Class<T> type) {
@@ -242,7 +264,7 @@ public final class PeerClient implements AutoCloseable {
     private ApiException wrongServer() {
         return new ApiException(
                 409,
-                "peer_unreachable",
+                UNREACHABLE,
                 "another server answers at an address of peer " + name,
                 "correct them with 'ashlar mirror peer set'");
     }
@@ -250,7 +272,7 @@ public final class PeerClient implements AutoCloseable {
     private ApiException unreachable(String why) {
         return new ApiException(
                 409,
-                "peer_unreachable",
+                UNREACHABLE,
                 "peer " + name + " cannot be reached (" + printable(why) + ")",
                 "check the link, and that every node can connect to " + String.join(", ", urls));
     }

@@ -1,5 +1,7 @@
 package io.ashlar.node.mirror;
 
+import io.ashlar.api.MirrorSchemas.PeerAttributes;
+import io.ashlar.api.MirrorSchemas.PeerExtras;
 import io.ashlar.api.MirrorSchemas.PeerPoint;
 import io.ashlar.api.MirrorSchemas.PeerReport;
 import io.ashlar.api.MirrorSchemas.PeerVolume;
@@ -8,13 +10,16 @@ import io.ashlar.metadata.command.VolumeRules;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.Mirror.Role;
+import io.ashlar.metadata.state.MirrorExtras;
 import io.ashlar.metadata.state.MirrorPoint;
 import io.ashlar.metadata.state.SnapshotRecord;
 import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.node.health.MirrorGaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -35,7 +40,51 @@ public final class PeerReports {
                 settings.isPaused(),
                 mirror.isRecovered(),
                 !mirror.verification().mismatch().isEmpty(),
-                mirror.problems().error());
+                mirror.problems().error(),
+                mirror.pool(),
+                MirrorExtras.areActive(state) ? extras(state, mirror) : null);
+    }
+
+    private static PeerExtras extras(ControlState state, Mirror mirror) {
+        MirrorExtras extras = mirror.extras();
+        Map<UUID, UUID> digests = new TreeMap<>();
+        Map<UUID, Map<UUID, Long>> layers = new TreeMap<>();
+        if (extras.hasSnapshots() && mirror.role().sends()) {
+            mirror.volumes()
+                    .forEach((id, key) -> digests.put(key, UserSnapshots.digest(state, id)));
+            for (MirrorPoint point : mirror.points()) {
+                Map<UUID, Long> byKey = new TreeMap<>();
+                point.layers().forEach((id, layer) -> byKey.put(mirror.volumes().get(id), layer));
+                layers.put(point.id(), byKey);
+            }
+        }
+        return new PeerExtras(
+                !extras.attributes().isEmpty(),
+                mirror.transfer().map(Mirror.Transfer::point).orElse(null),
+                extras.isStalled(),
+                mirror.backedUp(state).stream().map(mirror.volumes()::get).toList(),
+                mirror.scheduled(state).stream().map(mirror.volumes()::get).toList(),
+                MirrorGaps.forPeer(state, mirror),
+                extras.hasSnapshots(),
+                digests,
+                layers);
+    }
+
+    /** Of the newest point. */
+    public static List<PeerAttributes> attributes(Mirror mirror) {
+        List<PeerAttributes> all = new ArrayList<>();
+        mirror.extras()
+                .attributes()
+                .forEach((id, each) ->
+                        all.add(
+                                new PeerAttributes(
+                                        Objects.requireNonNull(mirror.volumes().get(id)),
+                                        each.name(),
+                                        each.labels(),
+                                        each.limits().iops(),
+                                        each.limits().bytesPerSecond(),
+                                        each.limits().burstSeconds())));
+        return all;
     }
 
     public static List<PeerVolume> volumes(ControlState state, Map<VolumeId, UUID> keys) {
@@ -108,5 +157,17 @@ public final class PeerReports {
                                             || side.points().getLast().abandoned()
                                             || hasNewest(source, side));
                 };
+    }
+
+    /** A name that the two sides use for different volumes of the mirror. */
+    public static Optional<String> crossedName(PeerReport one, PeerReport other) {
+        return one.volumes().stream()
+                .filter(volume ->
+                        other.volumes().stream()
+                                .anyMatch(each ->
+                                        each.name().equals(volume.name())
+                                                && !each.key().equals(volume.key())))
+                .map(PeerVolume::name)
+                .findFirst();
     }
 }

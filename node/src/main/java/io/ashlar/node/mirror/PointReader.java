@@ -29,13 +29,17 @@ public final class PointReader {
     private final SnapshotContents contents;
     private final TransferThrottle throttle;
 
-    /** One volume of one of this cluster's points. */
+    /** One volume of one of this cluster's points, or a user's snapshot that is mirrored. */
     public record Local(VolumeId volume, SnapshotRecord snapshot) {
         public static Optional<Local> of(ControlState state, Mirror mirror, UUID point, UUID key) {
             return mirror.volume(key)
                     .flatMap(id ->
                             mirror.point(point)
                                     .map(found -> found.snapshotOf(VolumeRules.present(state, id)))
+                                    .or(() ->
+                                            mirror.extras().hasSnapshots()
+                                                    ? UserSnapshots.find(state, id, point)
+                                                    : Optional.empty())
                                     .map(snapshot -> new Local(id, snapshot)));
         }
     }

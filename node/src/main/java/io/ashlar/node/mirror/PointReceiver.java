@@ -10,8 +10,9 @@ import io.ashlar.metadata.command.VolumeRules;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ImportRecord;
 import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorIncoming;
+import io.ashlar.metadata.state.MirrorSnapshot;
 import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.snapshots.Pacer;
 import io.ashlar.volume.IoRequest;
 import java.time.Duration;
@@ -32,9 +33,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Fetches one point and writes it, several windows at a time. A transfer writes each range with the
- * same data every time, so any node can resume it, even while another still writes. Owned by the
- * mirror's worker.
+ * Fetches one point or user's snapshot and writes it, several windows at a time. A transfer writes
+ * each range with the same data every time, so any node can resume it, even while another still
+ * writes. Owned by the mirror's worker.
  */
 final class PointReceiver implements AutoCloseable {
     /**
@@ -74,6 +75,8 @@ final class PointReceiver implements AutoCloseable {
         stream = transfer.stream();
         listed = transfer.done();
         done = transfer.done();
+        MirrorIncoming incoming = mirror.extras().incoming();
+        UUID source = incoming.snapshot().map(MirrorSnapshot::reference).orElse(transfer.point());
         mirror.volumes()
                 .forEach((id, key) -> {
                     ImportRecord running = state.imports().running().get(id);
@@ -81,8 +84,11 @@ final class PointReceiver implements AutoCloseable {
                         targets.add(
                                 new Target(
                                         VolumeRules.present(state, id),
-                                        new PeerClient.Remote(mirror.id(), transfer.point(), key),
-                                        transfer.base().filter(_ -> running.base() != 0)));
+                                        new PeerClient.Remote(mirror.id(), source, key),
+                                        Optional.ofNullable(incoming.bases().get(id))
+                                                .map(MirrorIncoming.Base::reference)
+                                                .or(transfer::base)
+                                                .filter(_ -> running.base() != 0)));
                     }
                 });
     }
@@ -144,8 +150,11 @@ final class PointReceiver implements AutoCloseable {
         } catch (TimeoutException _) {
             // It continues while the worker records the progress.
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof ApiException known
-                    ? known
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException unchecked
+                    ? unchecked
                     : new IllegalStateException(e.getCause());
         }
     }

@@ -120,6 +120,8 @@ public record Window(List<Extent> extents) {
     public static byte[] compress(byte[] data) {
         try (ZstdCompressCtx context = new ZstdCompressCtx()) {
             return context.setLevel(1).setChecksum(true).compress(data);
+        } catch (LinkageError e) {
+            throw cannotLoad(e);
         }
     }
 
@@ -132,8 +134,18 @@ public record Window(List<Extent> extents) {
             }
         } catch (ZstdException _) {
             // Reported below.
+        } catch (LinkageError e) {
+            throw cannotLoad(e);
         }
         throw new ApiException(
                 503, "damaged", "data from the peer was corrupted in transit", "check the link");
+    }
+
+    private static ApiException cannotLoad(LinkageError cause) {
+        return new ApiException(
+                500,
+                "internal",
+                "a node cannot load the zstd library (" + cause + ")",
+                "look at its log, and restart it when that is resolved");
     }
 }

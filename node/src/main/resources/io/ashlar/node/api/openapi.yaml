@@ -2407,7 +2407,7 @@ paths:
       tags: [mirrors]
       summary: Mirrors and their lag.
       x-ashlar-role: viewer
-      x-ashlar-verbs: [mirror status, mirror set]
+      x-ashlar-verbs: [mirror status, mirror set, mirror failover, mirror promote, mirror resync]
       parameters:
         - {$ref: '#/components/parameters/Limit'}
         - {$ref: '#/components/parameters/After'}
@@ -2503,6 +2503,22 @@ paths:
       responses:
         '200': {description: The mirror, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorStatus'}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/mirrors/{mirror}/accept:
+    parameters:
+      - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
+    post:
+      operationId: acceptMirror
+      tags: [mirrors]
+      summary: Clear the mismatch of a source that was promoted in spite of it.
+      x-ashlar-audit: accepted the data of mirror {mirror}
+      x-ashlar-role: operator
+      x-ashlar-verbs: [mirror accept]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+      responses:
+        '200': {description: The mirror, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/mirrors/{mirror}/resync:
     parameters:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
@@ -2586,6 +2602,32 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/PeerOffer'}}}}
       responses:
         '204': {description: Done}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/peer/mirrors/{id}/points/{point}:
+    parameters:
+      - {name: id, in: path, required: true, description: Id of the mirror, schema: {type: string}}
+      - {name: point, in: path, required: true, description: Id of the newest point, schema: {type: string}}
+    get:
+      operationId: describePoint
+      tags: [peer]
+      summary: The names, labels and limits of the volumes at the newest point.
+      x-ashlar-role: peer
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: One entry per volume, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/PeerAttributes'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/peer/mirrors/{id}/snapshots/{key}:
+    parameters:
+      - {name: id, in: path, required: true, description: Id of the mirror, schema: {type: string}}
+      - {name: key, in: path, required: true, description: Key of the volume, schema: {type: string}}
+    get:
+      operationId: listMirroredSnapshots
+      tags: [peer]
+      summary: The users' snapshots of a volume, if its mirror copies them.
+      x-ashlar-role: peer
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: Oldest first, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/PeerSnapshot'}}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/peer/mirrors/{id}/points/{point}/{key}/extents:
     parameters:
@@ -4051,10 +4093,11 @@ components:
       properties:
         peer: {type: [string, 'null'], description: 'Required for a new mirror, unless there is only one peer'}
         volumes: {type: [array, 'null'], items: {type: string}, description: 'All of them; required for a new mirror'}
-        pool: {type: [string, 'null'], description: 'Of a new mirror''s copies on the peer; `default` if absent'}
+        pool: {type: [string, 'null'], description: 'Of the copies; `default` for a new mirror. Later it must be the pool that they are in'}
         rpoSeconds: {type: [integer, 'null'], format: int64, description: '60 for a new mirror'}
         bytesPerSecond: {type: [integer, 'null'], format: int64, description: 'On the link; 0 for no limit'}
-        paused: {type: [boolean, 'null'], description: 'The only setting that a destination may change'}
+        paused: {type: [boolean, 'null'], description: 'Each cluster has its own'}
+        snapshots: {type: [boolean, 'null'], description: 'Whether users'' snapshots are mirrored; false for a new mirror'}
     RehearseMirror:
       type: object
       description: A request for clones of the newest point.
@@ -4082,6 +4125,9 @@ components:
         verified: {type: [string, 'null'], format: date-time, description: 'When the last verification passed'}
         mismatch: {type: [string, 'null'], description: 'Where a verification has found different data'}
         error: {type: [string, 'null'], description: 'Why the last attempt failed, here or on the peer; it is retried'}
+        snapshots: {type: [boolean, 'null'], description: 'Whether users'' snapshots are mirrored'}
+        namesOnPeer: {type: [object, 'null'], additionalProperties: {type: string}, description: 'By their names here, the names of the volumes that have another one on the peer'}
+        warnings: {type: [array, 'null'], items: {type: string}, description: 'What is not protected although transfers work, each with its remedy'}
     MirrorProgress:
       type: object
       description: A position within the volumes of a mirror.
@@ -4105,6 +4151,7 @@ components:
         pool: {type: [string, 'null']}
         volumes: {type: [array, 'null'], items: {$ref: '#/components/schemas/PeerVolume'}, description: 'Those whose names must be free'}
         checkOnly: {type: [boolean, 'null'], description: 'Whether nothing is to be created'}
+        snapshots: {type: [boolean, 'null'], description: 'With `checkOnly`, whether the peer must be able to receive snapshots'}
     PeerVolume:
       type: object
       description: A volume of a mirror.
@@ -4139,6 +4186,45 @@ components:
         recovered: {type: boolean, description: 'Whether it needs a resync after a recovery of the control state'}
         mismatched: {type: boolean, description: 'Whether a verification has failed'}
         error: {type: string, description: 'May be empty'}
+        pool: {type: [string, 'null'], description: 'In which it creates copies'}
+        extras: {anyOf: [{$ref: '#/components/schemas/PeerExtras'}, {type: 'null'}]}
+    PeerExtras:
+      type: object
+      description: The part of a report that needs format version 3.
+      required: [described, stalled, backedUp, scheduled, warning, snapshots, snapshotDigests, layers]
+      properties:
+        described: {type: boolean, description: 'Whether the newest point has names, labels and limits'}
+        receiving: {type: [string, 'null'], format: uuid, description: 'The point of the running transfer'}
+        stalled: {type: boolean, description: 'Whether that transfer keeps failing, and asks for a newer point'}
+        backedUp: {type: array, items: {type: string, format: uuid}, description: 'The keys of the volumes that are in a backup policy'}
+        scheduled: {type: array, items: {type: string, format: uuid}, description: 'The keys of those in a snapshot schedule'}
+        warning: {type: string, description: 'May be empty'}
+        snapshots: {type: boolean, description: 'Whether users'' snapshots are mirrored'}
+        snapshotDigests: {type: object, additionalProperties: {type: string, format: uuid}, description: 'By key, a hash of the list of snapshots, if it offers them'}
+        layers: {type: object, additionalProperties: {type: object, additionalProperties: {type: integer, format: int64}}, description: 'By point and key, the position among those snapshots'}
+    PeerAttributes:
+      type: object
+      description: The name, labels and limits of a volume at a point.
+      required: [key, name, labels, iops, bytesPerSecond, burstSeconds]
+      properties:
+        key: {type: string, format: uuid}
+        name: {type: string}
+        labels: {type: object, additionalProperties: {type: string}}
+        iops: {type: integer, format: int64}
+        bytesPerSecond: {type: integer, format: int64}
+        burstSeconds: {type: integer, format: int64}
+    PeerSnapshot:
+      type: object
+      description: A user's snapshot of a mirrored volume. It is read like a point, whose id is `id` with `millis` XORed into its last 64 bits.
+      required: [id, name, layer, bytes, millis, isProtected, labels]
+      properties:
+        id: {type: string, format: uuid}
+        name: {type: string}
+        layer: {type: integer, format: int64, description: 'Later snapshots and points have higher ones'}
+        bytes: {type: integer, format: int64}
+        millis: {type: integer, format: int64}
+        isProtected: {type: boolean}
+        labels: {type: object, additionalProperties: {type: string}}
     PeerDigest:
       type: object
       description: The hash of a range of a point.

@@ -28,6 +28,7 @@ import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.MirrorBook;
+import io.ashlar.metadata.state.MirrorObservations;
 import io.ashlar.metadata.state.MirrorPoint;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
@@ -243,14 +244,41 @@ class HealthCodesTest extends ApiFixture {
             case SCHEDULE_LATE -> delaySchedule();
             case SCHEDULE_SKIPS_VOLUME -> importScheduledVolume();
             case MIRROR_LAGGING ->
-                    mirror(next ->
-                            next.points.add(
-                                    new MirrorPoint(new UUID(1, 2), 0, new TreeMap<>(), false)));
+                    mirror(next -> {
+                        next.points.add(new MirrorPoint(new UUID(1, 2), 0, new TreeMap<>(), false));
+                        next.acknowledged = Optional.of(new UUID(1, 2));
+                    });
             case MIRROR_FAILED ->
                     mirror(next ->
                             next.problems =
                                     new Mirror.Problems(
                                             false, "", "the pool is full; free some space"));
+            case MIRROR_NAMES_DIFFER ->
+                    mirror(next ->
+                            next.extras.observed =
+                                    MirrorObservations.NONE.withNamesOnPeer(
+                                            new TreeMap<>(
+                                                    Map.of(next.volumes.firstKey(), "other"))));
+            case MIRROR_INCOMPLETE ->
+                    mirror(next ->
+                            next.extras.observed =
+                                    new MirrorObservations(
+                                            0,
+                                            new TreeSet<>(),
+                                            new TreeSet<>(),
+                                            new TreeMap<>(),
+                                            "",
+                                            "a snapshot is left out"));
+            case MIRROR_NO_BACKUP ->
+                    mirror(next ->
+                            next.extras.observed =
+                                    new MirrorObservations(
+                                            0,
+                                            new TreeSet<>(next.volumes.keySet()),
+                                            new TreeSet<>(),
+                                            new TreeMap<>(),
+                                            "",
+                                            ""));
             case MIRROR_SPLIT_BRAIN ->
                     mirror(next -> next.problems = new Mirror.Problems(true, "", ""));
             case MIRROR_MISMATCH ->
@@ -453,13 +481,14 @@ class HealthCodesTest extends ApiFixture {
     }
 
     private Problem mirror(Consumer<Mirror.Draft> problem) {
+        change("POST", "/v1/volumes", "{'name': 'db', 'size': '1MiB'}");
         change("POST", "/v1/mirror-peers/north/invitation", "{}");
         metadata.apply(
                 new Command.CreateMirror(
                         "shop",
                         new UUID(1, 1),
                         "north",
-                        new TreeMap<>(),
+                        new TreeMap<>(Map.of(VOLUME, new UUID(2, 2))),
                         "default",
                         new Mirror.Settings(60, 0, false)));
         MirrorBook healthy = metadata.state().mirrors();

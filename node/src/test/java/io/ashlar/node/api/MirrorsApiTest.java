@@ -2,79 +2,20 @@ package io.ashlar.node.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.BootTimeClock;
 import io.ashlar.metadata.state.MirrorPoint;
-import io.ashlar.node.api.http.ApiServer;
-import io.ashlar.node.configuration.HostPort;
 import io.ashlar.node.mirror.MirrorWorkers;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.JsonNode;
 
 /** Two open clusters, whose APIs talk over HTTP. */
 class MirrorsApiTest {
-    private final Side north = new Side(1);
-    private final Side south = new Side(2);
-
-    private static final class Side extends ApiFixture {
-        final ApiServer server;
-        final String addresses;
-
-        Side(int number) {
-            metadata.replaceState(metadata.state().withClusterId(new UUID(7, number)));
-            try (ServerSocket free = new ServerSocket(0)) {
-                HostPort address = new HostPort("127.0.0.1", free.getLocalPort());
-                free.close();
-                server = ApiServer.start(api, new BootTimeClock(), address, 16);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            addresses = "'addresses': ['127.0.0.1:" + server.port() + "']";
-        }
-
-        JsonNode ok(String method, String path, String body) {
-            ApiResponse response = send(method, "/v1/" + path, body.replace('\'', '"'));
-            JsonNode json = Json.MAPPER.readTree(response.body());
-            assertThat(response.status()).as("%s", json).isBetween(200, 204);
-            return json;
-        }
-
-        void refuses(String method, String path, String body, String reason) {
-            ApiResponse response = send(method, "/v1/" + path, body.replace('\'', '"'));
-            assertThat(new String(response.body(), StandardCharsets.UTF_8)).contains(reason);
-            assertThat(response.status()).isBetween(400, 409);
-        }
-
-        String invite(String name) {
-            return ok("POST", "mirror-peers/" + name + "/invitation", "{" + addresses + "}")
-                    .path("secret")
-                    .asString();
-        }
-
-        String using(String invitation) {
-            return "{'invitationSecret': '" + invitation + "', " + addresses + "}";
-        }
-
-        void await(String state) {
-            Awaitility.await()
-                    .atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() ->
-                            assertThat(ok("GET", "mirrors/shop", "").toString())
-                                    .contains("\"state\":\"" + state));
-        }
-    }
+    private final MirrorSide north = new MirrorSide(1);
+    private final MirrorSide south = new MirrorSide(2);
 
     @BeforeEach
     void pair() {
@@ -84,9 +25,8 @@ class MirrorsApiTest {
 
     @AfterEach
     void stop() {
-        for (Side side : List.of(north, south)) {
-            side.api.mirrors().peers().close();
-            side.server.close();
+        for (MirrorSide side : List.of(north, south)) {
+            side.close();
         }
     }
 
@@ -111,7 +51,7 @@ class MirrorsApiTest {
                 "mirror-peers/north",
                 "{'addresses': ['127.0.0.1:1/v1']}",
                 "not an address");
-        for (Side side : List.of(north, south)) {
+        for (MirrorSide side : List.of(north, south)) {
             assertThat(side.metadata.state().administration().toString())
                     .contains("mirror-peers")
                     .doesNotContain("ashlar-peer-", "ashlar-invitation");

@@ -2,7 +2,9 @@ package io.ashlar.node.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.api.MirrorSchemas.PeerAttributes;
 import io.ashlar.api.MirrorSchemas.PeerReport;
+import io.ashlar.api.MirrorSchemas.PeerSnapshot;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
@@ -12,7 +14,9 @@ import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ImportRecord;
 import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorAttributes;
 import io.ashlar.metadata.state.MirrorPeer;
+import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.metadata.state.SnapshotRecord;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.node.Fixtures;
@@ -29,17 +33,70 @@ import java.util.stream.IntStream;
 final class ModelCluster {
     static final UUID MIRROR = new UUID(1, 1);
     static final int BLOCK = 4096;
+    static final String PROJECT = "acme";
 
     private record Place(VolumeId volume, long layer, int block) {}
 
     private final Map<Place, Integer> blocks = new HashMap<>();
     ControlState state = Fixtures.founded().state();
 
-    ModelCluster() {
+    /** Whether transfers fail for lack of space. */
+    boolean isFull;
+
+    Outcome.Reason lastRefusal;
+
+    ModelCluster(int formatVersion) {
+        state = state.withVersions(state.versions().withActive(formatVersion));
         apply(
                 new Command.SetMirrorPeer(
                         new MirrorPeer("other", Optional.empty(), Optional.empty()),
                         Optional.empty()));
+        apply(new Command.CreateProject(PROJECT, quotas(0)));
+    }
+
+    static ProjectAmounts quotas(long snapshots) {
+        return new ProjectAmounts(Long.MAX_VALUE, Long.MAX_VALUE, snapshots + 1000, Long.MAX_VALUE);
+    }
+
+    /** What the peer's API would answer now. */
+    PeerDetails details() {
+        return new PeerDetails() {
+            @Override
+            public List<PeerAttributes> attributes(UUID point) {
+                return PeerReports.attributes(mirror());
+            }
+
+            @Override
+            public List<PeerSnapshot> snapshots(UUID key, UUID digest) {
+                return UserSnapshots.list(state, mirror().volume(key).orElseThrow());
+            }
+        };
+    }
+
+    /** By key. */
+    Map<UUID, MirrorAttributes> attributes() {
+        Map<UUID, MirrorAttributes> all = new HashMap<>();
+        mirror().volumes()
+                .forEach((id, key) -> all.put(key, MirrorAttributes.of(state, volume(id))));
+        return all;
+    }
+
+    /** The contents of a volume's users' snapshots, by reference. */
+    Map<UUID, List<Integer>> snapshots(VolumeId id) {
+        Map<UUID, List<Integer>> all = new HashMap<>();
+        UserSnapshots.list(state, id)
+                .forEach(each ->
+                        all.put(
+                                UserSnapshots.reference(each),
+                                read(id, volume(id).layers().snapshots().get(each.layer()))));
+        return all;
+    }
+
+    /** Whether a host can write to it. */
+    boolean serves(VolumeId id) {
+        return volume(id) != null
+                && volume(id).anyHostLun() >= 0
+                && ImportRecord.permits(state, id, "host");
     }
 
     static Command creation(String name, long bytes) {
@@ -51,6 +108,8 @@ final class ModelCluster {
         ControlStateMachine.Result result =
                 ControlStateMachine.apply(state, state.index() + 1, command);
         state = result.state();
+        lastRefusal =
+                result.outcome() instanceof Outcome.Rejected rejected ? rejected.reason() : null;
         return result.outcome() instanceof Outcome.Applied;
     }
 

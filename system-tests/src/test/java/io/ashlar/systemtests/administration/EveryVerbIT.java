@@ -129,6 +129,7 @@ final class EveryVerbIT {
         List.of(
                         "peer add",
                         "peer set",
+                        "accept",
                         "set",
                         "sync",
                         "pause",

@@ -60,7 +60,7 @@ final class ConsoleMirrorsIT {
         browser.complete("Name", "shop");
         browser.awaitText(".facts", "State Healthy Role Source");
         browser.perform("Edit", "RPO", "1 h", "Throughput limit", "20 MiB/s");
-        browser.awaitText(".facts", "RPO 1 h Throughput limit 20 MiB/s");
+        browser.awaitText(".facts", "RPO 1 h Throughput limit 20 MiB/s Snapshots Not mirrored");
         browser.perform("Pause");
         browser.awaitText(".facts", "State Paused");
         browser.perform("Resume");

@@ -7,6 +7,7 @@ import io.ashlar.systemtests.cluster.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -301,6 +302,7 @@ final class MirrorIT {
         north.writeRandom("logs", 20 * MIB, MIB);
         north.writeRandom("db", 30 * MIB, 24 * MIB);
         assertCopiesEqual("db", "logs", "cache");
+        south.lun("cache");
 
         north.run("ashlar snapshot rollback db@before --yes; ashlar mirror set shop db logs --yes");
         south.run("ashlar volume delete logs-rehearsal --now --yes || true");
@@ -319,6 +321,8 @@ final class MirrorIT {
                     });
         }
         assertCopiesEqual(VOLUMES);
+        assertThat(south.healthCodes()).contains("MIRROR_INCOMPLETE");
+        assertThat(south.api().volume("cache").path("anyHostLun").isNumber()).isFalse();
         List<String> cache = north.checksums("cache");
         north.run("ashlar volume delete cache --now --yes");
         assertThat(south.checksums("cache")).isEqualTo(cache);
@@ -366,13 +370,74 @@ final class MirrorIT {
         north.writeRandom("web", 0, MIB);
         assertThat(play(north, "5min")).contains("changed=1");
         assertThat(play(north, "5min")).contains("changed=0");
-        assertThat(north.run("ashlar mirror sync www")).contains("5min", "MiB/s");
+        assertThat(north.run("ashlar mirror sync www")).contains("5min", "MiB/s", "snapshots");
         assertThat(play(south, "1h")).contains("changed=0");
 
         north.run("ashlar mirror delete www");
         south.run("ashlar mirror delete www --force");
         assertThat(south.checksums("web")).isEqualTo(north.checksums("web"));
         assertThat(north.api().get("/v1/snapshots?volume=web")).isEmpty();
+    }
+
+    @Test
+    @Order(9)
+    void snapshotsAndNamesArriveAndAllMirrorsOfAPeerChangeRolesTogether() throws Exception {
+        north.run("ashlar volume create a --size 8MiB; ashlar volume create b --size 4MiB");
+        Map<String, List<String>> sums = new LinkedHashMap<>();
+        for (String snapshot : List.of("first", "second", "third", "fourth")) {
+            if (snapshot.equals("third")) {
+                north.run(
+                        "ashlar mirror set pair a b; ashlar mirror sync pair; ashlar snapshot rollback a@first --yes");
+                north.run("ashlar volume resize a 12MiB; ashlar mirror set pair --snapshots");
+            }
+            north.writeRandom("a", (long) sums.size() * MIB, 2 * MIB);
+            north.io("a", "write -z -u " + sums.size() + "M 512k").orThrow();
+            north.run("ashlar snapshot create a " + snapshot);
+            sums.put(snapshot, north.checksums("a"));
+        }
+        north.writeRandom("a", 7 * MIB, MIB);
+        north.run(
+                "ashlar volume rename a spare; ashlar volume rename b a; ashlar volume rename spare b");
+        List<String> served = north.checksums("a", "b", "db");
+        assertThat(north.run("ashlar mirror failover --peer south"))
+                .contains("mirror pair", "mirror shop");
+        assertThat(south.checksums("a", "b", "db")).isEqualTo(served);
+        for (var snapshot : sums.entrySet()) {
+            south.run("ashlar volume clone b@%1$s %1$s".formatted(snapshot.getKey()));
+            assertThat(south.checksums(snapshot.getKey())).isEqualTo(snapshot.getValue());
+        }
+
+        north.assertRefuses("ashlar mirror promote --peer south", "--force");
+        north.run("ashlar mirror promote --peer south --force");
+        south.await("state", "split-brain");
+        Waiting.until(
+                "both have diverged",
+                MirrorSite.TIMEOUT,
+                () ->
+                        south.api()
+                                .get("/v1/mirrors/pair")
+                                .path("state")
+                                .asString()
+                                .equals("split-brain"));
+        south.run("ashlar mirror resync --peer north --yes");
+        north.run(SYNC + "; ashlar mirror sync pair");
+        south.run("ashlar mirror verify pair");
+    }
+
+    @Test
+    @Order(10)
+    void aPointThatDoesNotFitGivesWayToOneThatDoes() throws Exception {
+        south.run("ashlar volume create ballast --size 1GiB");
+        assertThat(south.io("ballast", "write 0 1G").output()).contains("No space");
+        south.io("ballast", "write -z -u 0 24M").orThrow();
+        north.run("ashlar mirror pause shop");
+        north.writeRandom("db", MIB, 63 * MIB);
+        north.run("ashlar mirror resume shop");
+        north.await("error", "on peer south, .*no free space.*");
+        north.io("db", "write -z -u 1M 63M").orThrow();
+        north.await("state", "ok");
+        south.run("ashlar volume delete ballast --now --yes");
+        assertCopiesEqual(VOLUMES);
     }
 
     /** A development node has no /etc/ashlar, so the play supplies the connection. */
@@ -388,7 +453,7 @@ final class MirrorIT {
                     uri: {use_proxy: false, body_format: json, ca_path: %s, headers: {Authorization: Bearer %s}}
                   vars:
                     ashlar_volumes_api: %s/v1
-                    mirror: {name: www, volumes: [web], pool: default, rpo: %s, rate: 20MiB}
+                    mirror: {name: www, volumes: [web], pool: default, rpo: %s, rate: 20MiB, snapshots: true}
                     ashlar_mirrors: ["{{ mirror }}"]
                   tasks:
                     - include_role: {name: ashlar_volumes, tasks_from: "{{ item }}"}

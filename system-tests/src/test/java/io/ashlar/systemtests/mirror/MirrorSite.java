@@ -26,17 +26,39 @@ final class MirrorSite {
     static final int MIB = 1 << 20;
 
     final String name;
-    final DevCluster cluster;
+    DevCluster cluster;
     private final Path files;
+    private final int portOffset;
+    private Path build;
     private NodeApi api;
 
     MirrorSite(String name, Path files, int portOffset) {
+        this(name, HOME, files, portOffset);
+    }
+
+    /**
+     * @param build the source tree of its nodes and its command
+     */
+    MirrorSite(String name, Path build, Path files, int portOffset) {
         this.name = name;
         this.files = files;
+        this.portOffset = portOffset;
+        use(build);
+    }
+
+    /** For commands, and for the nodes that start from now on. */
+    void useThisBuild() {
+        use(HOME);
+    }
+
+    private void use(Path tree) {
+        build = tree;
         cluster =
                 new DevCluster(
-                        HOME,
-                        Path.of(System.getProperty("ashlar.target"), "mirror-" + name),
+                        tree,
+                        Path.of(
+                                System.getProperty("ashlar.target"),
+                                "mirror-" + name + "-" + portOffset),
                         Integer.getInteger("ashlar.portOffset", 0) + portOffset,
                         List.of(
                                 "--secure",
@@ -47,6 +69,11 @@ final class MirrorSite {
                                 "--device-size",
                                 "768MiB"),
                         Map.of());
+    }
+
+    void restart(int node) throws Exception {
+        cluster.stopNode(node);
+        start();
     }
 
     void start() throws Exception {
@@ -73,7 +100,7 @@ final class MirrorSite {
                 List.of(
                         "sh",
                         "-ec",
-                        "cd '%s'; PATH='%s/bin':$PATH; %s".formatted(files, HOME, command)));
+                        "cd '%s'; PATH='%s/bin':$PATH; %s".formatted(files, build, command)));
     }
 
     String run(String command) throws Exception {

@@ -2,41 +2,32 @@ package io.ashlar.node.api.mirrors;
 
 import io.ashlar.api.MirrorSchemas;
 import io.ashlar.api.MirrorSchemas.PeerReport;
-import io.ashlar.api.MirrorSchemas.PeerVolume;
-import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.MirrorChange;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.Mirror.Role;
-import io.ashlar.metadata.state.MirrorPeer;
 import io.ashlar.metadata.state.Names;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.ApiRequest;
 import io.ashlar.node.api.ApiResponse;
 import io.ashlar.node.api.ControlAccess;
 import io.ashlar.node.api.Routes;
-import io.ashlar.node.api.volumes.VolumeHandlers;
 import io.ashlar.node.mirror.MirrorServices;
-import io.ashlar.node.mirror.PeerClients;
 import io.ashlar.node.mirror.PeerReports;
-import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.UUID;
 
 /** Operators' requests about mirrors. */
 public final class MirrorHandlers {
-    static final Mirror.Settings DEFAULTS = new Mirror.Settings(60, 0, false);
-
     private final MirrorServices services;
     private final ControlAccess control;
+    private final MirrorDefinitions definitions;
 
     public MirrorHandlers(MirrorServices services) {
         this.services = services;
         this.control = services.control();
+        this.definitions = new MirrorDefinitions(services);
     }
 
     public void addRoutes(Routes routes) {
@@ -59,6 +50,7 @@ public final class MirrorHandlers {
                         new MirrorChange.TakePoint(UUID.randomUUID(), System.currentTimeMillis()));
         addAction(routes, one + "/failover", (state, mirror, _) -> demotion(state, mirror));
         addAction(routes, one + "/promote", (_, mirror, r) -> promotion(mirror, r.flag("force")));
+        addAction(routes, one + "/accept", (_, mirror, _) -> acceptance(mirror));
         addAction(routes, one + "/resync", (state, mirror, _) -> resync(state, mirror));
         routes.add(
                 "POST",
@@ -114,7 +106,7 @@ public final class MirrorHandlers {
         return ApiResponse.ok(MirrorViews.of(state, named(state, name)));
     }
 
-    private static void require(boolean condition, Mirror mirror, String problem, String remedy) {
+    static void require(boolean condition, Mirror mirror, String problem, String remedy) {
         if (!condition) {
             throw new ApiException(
                     409, "in_use", "mirror " + mirror.name() + ": " + problem, remedy);
@@ -127,115 +119,11 @@ public final class MirrorHandlers {
         ControlState state = control.current();
         Mirror mirror = state.mirrors().all().get(name);
         if (mirror == null) {
-            create(state, name, request);
+            definitions.create(state, name, request);
         } else {
-            change(state, mirror, request);
+            definitions.change(state, mirror, request);
         }
         return show(name);
-    }
-
-    private void create(ControlState state, String name, MirrorSchemas.SetMirror request) {
-        if (request.volumes() == null || request.volumes().isEmpty()) {
-            throw ApiException.notFound(
-                    "there is no mirror " + Names.quoted(name), "name its volumes to create it");
-        }
-        String peer = request.peer() != null ? request.peer() : onlyPeer(state);
-        var command =
-                new Command.CreateMirror(
-                        name,
-                        UUID.randomUUID(),
-                        peer,
-                        keyed(state, request.volumes()),
-                        Objects.requireNonNullElse(request.pool(), "default"),
-                        settings(DEFAULTS, request));
-        control.check(command);
-        checkWithPeer(
-                state,
-                peer,
-                command.id(),
-                new MirrorSchemas.PeerOffer(
-                        name, command.pool(), PeerReports.volumes(state, command.volumes()), true));
-        control.submit(command);
-    }
-
-    private static String onlyPeer(ControlState state) {
-        SortedMap<String, MirrorPeer> peers = state.mirrors().peers();
-        if (peers.size() != 1) {
-            throw ApiException.invalid(
-                    "this cluster has " + peers.size() + " peers",
-                    peers.isEmpty()
-                            ? "pair it with 'ashlar mirror peer invite'"
-                            : "name one with --peer");
-        }
-        return peers.firstKey();
-    }
-
-    private void change(ControlState state, Mirror mirror, MirrorSchemas.SetMirror request) {
-        require(
-                request.peer() == null || request.peer().equals(mirror.peer()),
-                mirror,
-                "its peer is " + mirror.peer(),
-                "delete it to mirror to another");
-        Mirror.Settings settings = settings(mirror.settings(), request);
-        require(
-                mirror.role().sends()
-                        || (settings.rpoSeconds() == mirror.settings().rpoSeconds()
-                                && settings.bytesPerSecond() == mirror.settings().bytesPerSecond()),
-                mirror,
-                "this cluster is not the source",
-                "change the RPO and the rate there");
-        var configure = new MirrorChange.Configure(settings);
-        control.check(
-                new Command.ChangeMirror(mirror.id(), 0, Collections.emptySortedMap(), configure));
-        SortedMap<VolumeId, UUID> volumes =
-                request.volumes() == null ? mirror.volumes() : keyed(state, request.volumes());
-        SortedMap<VolumeId, UUID> added = new TreeMap<>(volumes);
-        added.keySet().removeAll(mirror.volumes().keySet());
-        if (!added.isEmpty() && mirror.role() == Role.SOURCE) {
-            checkWithPeer(
-                    state,
-                    mirror.peer(),
-                    mirror.id(),
-                    new MirrorSchemas.PeerOffer(
-                            mirror.name(),
-                            mirror.offeredPool().orElse(mirror.pool()),
-                            PeerReports.volumes(state, added),
-                            true));
-        }
-        services.commands().submit(mirror, 0, configure);
-        if (!volumes.keySet().equals(mirror.volumes().keySet())) {
-            services.commands().submit(mirror, 0, new MirrorChange.SetVolumes(volumes));
-        }
-    }
-
-    private void checkWithPeer(
-            ControlState state, String peer, UUID mirror, MirrorSchemas.PeerOffer offer) {
-        boolean isOpen = PeerClients.link(state, peer).caFingerprint().isEmpty();
-        for (PeerVolume volume : Objects.requireNonNull(offer.volumes())) {
-            if (isOpen && volume.encrypted()) {
-                throw ApiException.invalid(
-                        "volume "
-                                + volume.name()
-                                + " is encrypted, and the link between open clusters is not",
-                        "secure both clusters, and pair them again");
-            }
-        }
-        services.peers().of(peer).offer(mirror, offer);
-    }
-
-    private static SortedMap<VolumeId, UUID> keyed(ControlState state, List<String> names) {
-        SortedMap<VolumeId, UUID> volumes = new TreeMap<>();
-        names.forEach(name ->
-                volumes.put(
-                        VolumeHandlers.named(state, String.valueOf(name)).id(), UUID.randomUUID()));
-        return volumes;
-    }
-
-    private static Mirror.Settings settings(Mirror.Settings old, MirrorSchemas.SetMirror request) {
-        return new Mirror.Settings(
-                Objects.requireNonNullElse(request.rpoSeconds(), old.rpoSeconds()),
-                Objects.requireNonNullElse(request.bytesPerSecond(), old.bytesPerSecond()),
-                Objects.requireNonNullElse(request.paused(), old.isPaused()));
     }
 
     private ApiResponse delete(Mirror mirror, boolean isForced) {
@@ -258,11 +146,17 @@ public final class MirrorHandlers {
                 "this cluster's role is " + mirror.role().label(),
                 "run this on the source, or 'ashlar mirror promote --force' if that is lost");
         PeerReport peer = services.peers().of(mirror.peer()).report(mirror.id());
+        PeerReport own = PeerReports.of(state, mirror);
         require(
-                !PeerReports.isSplit(PeerReports.of(state, mirror), peer) && !peer.mismatched(),
+                !PeerReports.isSplit(own, peer) && !peer.mismatched(),
                 mirror,
                 "the clusters have different data",
                 "run 'ashlar mirror resync' on the one whose data is to be replaced");
+        require(
+                mirror.mismatch().isEmpty(),
+                mirror,
+                "its data has failed a verification",
+                "check the data, and run 'ashlar mirror accept'");
         require(
                 !peer.paused() && !mirror.settings().isPaused(),
                 mirror,
@@ -273,6 +167,16 @@ public final class MirrorHandlers {
                 mirror,
                 "the peer reports a failure",
                 "look at 'ashlar mirror status'");
+        // Otherwise the final point carries the names.
+        Optional<String> crossed =
+                own.extras() != null && peer.extras() != null
+                        ? Optional.empty()
+                        : PeerReports.crossedName(own, peer);
+        require(
+                crossed.isEmpty(),
+                mirror,
+                "the peer's volume " + crossed.orElse("") + " is the copy of another volume",
+                "rename the copies there to match");
         boolean hasAll =
                 !peer.points().isEmpty()
                         && !peer.points().getLast().abandoned()
@@ -303,6 +207,20 @@ public final class MirrorHandlers {
         return new MirrorChange.Promote(mirror.role());
     }
 
+    private static MirrorChange acceptance(Mirror mirror) {
+        require(
+                !mirror.mismatch().isEmpty(),
+                mirror,
+                "it has no mismatch",
+                "there is nothing to do");
+        require(
+                mirror.role() == Role.SOURCE,
+                mirror,
+                "this cluster's role is " + mirror.role().label(),
+                "copy the data again with 'ashlar mirror resync'");
+        return new MirrorChange.Accept();
+    }
+
     private MirrorChange resync(ControlState state, Mirror mirror) {
         PeerReport peer = services.peers().of(mirror.peer()).report(mirror.id());
         PeerReport own = PeerReports.of(state, mirror);
@@ -312,7 +230,9 @@ public final class MirrorHandlers {
                 "the peer is not a source",
                 "promote it first, or run this there");
         require(
-                PeerReports.isSplit(own, peer) || own.mismatched(),
+                PeerReports.isSplit(own, peer)
+                        || own.mismatched()
+                        || (!mirror.mismatch().isEmpty() && mirror.recoveryPoint().isPresent()),
                 mirror,
                 "this cluster follows the peer already",
                 "there is nothing to do");

@@ -8,8 +8,11 @@ import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.Mirror.Role;
 import io.ashlar.metadata.state.MirrorPoint;
 import io.ashlar.node.health.MirrorChecks;
+import io.ashlar.node.health.MirrorGaps;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Mirrors as the API shows them. */
 final class MirrorViews {
@@ -23,10 +26,6 @@ final class MirrorViews {
         long now = System.currentTimeMillis();
         Mirror.Settings settings = mirror.settings();
         Mirror.Verification verification = mirror.verification();
-        int arrived =
-                mirror.role().sends()
-                        ? mirror.recoveryPoint().map(mirror.points()::indexOf).orElse(-1) + 1
-                        : mirror.points().size();
         return new MirrorSchemas.MirrorStatus(
                 mirror.name(),
                 mirror.peer(),
@@ -40,21 +39,35 @@ final class MirrorViews {
                 settings.isPaused(),
                 mirror.recoveryPoint().map(point -> time(point.millis())).orElse(null),
                 mirror.lagMillis(now).map(lag -> lag / 1000).orElse(null),
-                mirror.points().stream().skip(arrived).map(MirrorPoint::id).toList(),
+                pendingPoints(mirror),
                 mirror.transfer()
                         .map(transfer -> progress(state, mirror, transfer.done()))
                         .orElse(null),
                 mirror.receivedBytes(),
                 verification.running().map(cursor -> progress(state, mirror, cursor)).orElse(null),
                 verification.passedMillis() == 0 ? null : time(verification.passedMillis()),
-                verification.mismatch().isEmpty() ? null : verification.mismatch(),
-                MirrorChecks.error(mirror).orElse(null));
+                mirror.mismatch().isEmpty() ? null : mirror.mismatch(),
+                MirrorChecks.error(mirror).orElse(null),
+                mirror.extras().hasSnapshots(),
+                MirrorGaps.namesOnPeer(state, mirror),
+                MirrorGaps.of(state, mirror).stream()
+                        .map(gap -> gap.message() + "; " + gap.remedy())
+                        .toList());
+    }
+
+    /** A requested point that was superseded has arrived only when a later one has. */
+    private static List<UUID> pendingPoints(Mirror mirror) {
+        return Stream.concat(
+                        mirror.extras().requested().stream()
+                                .filter(id -> mirror.role().sends() && mirror.point(id).isEmpty()),
+                        mirror.pendingPoints().stream().map(MirrorPoint::id))
+                .toList();
     }
 
     private static String summary(Mirror mirror, long nowMillis) {
         if (mirror.problems().isSplit()) {
             return "split-brain";
-        } else if (!mirror.verification().mismatch().isEmpty()) {
+        } else if (isMismatched(mirror)) {
             return "mismatch";
         } else if (mirror.settings().isPaused()) {
             return "paused";
@@ -63,11 +76,19 @@ final class MirrorViews {
         } else if (mirror.role() == Role.DEMOTED || mirror.role() == Role.RELEASED) {
             return "failing-over";
         } else if (mirror.recoveryPoint()
-                .filter(point -> point.layers().size() == mirror.volumes().size())
+                .filter(point ->
+                        point.layers().size()
+                                == mirror.volumes().size() - mirror.extras().waiting().size())
                 .isEmpty()) {
             return "copying";
         }
         return MirrorChecks.isLagging(mirror, nowMillis) ? "lagging" : "ok";
+    }
+
+    /** A destination that resyncs is copying. */
+    private static boolean isMismatched(Mirror mirror) {
+        return !(mirror.role().sends() ? mirror.mismatch() : mirror.verification().mismatch())
+                .isEmpty();
     }
 
     private static MirrorSchemas.MirrorProgress progress(

@@ -2,10 +2,12 @@ package io.ashlar.node.api.mirrors;
 
 import io.ashlar.api.MirrorSchemas;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorExtras;
 import io.ashlar.metadata.state.Names;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.ApiRequest;
@@ -18,10 +20,13 @@ import io.ashlar.node.api.snapshots.SnapshotContents;
 import io.ashlar.node.mirror.MirrorServices;
 import io.ashlar.node.mirror.PeerReports;
 import io.ashlar.node.mirror.PointReader;
+import io.ashlar.node.mirror.UserSnapshots;
 import io.ashlar.node.mirror.Window;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
@@ -51,6 +56,8 @@ public final class PeerHandlers {
                     return ApiResponse.ok(PeerReports.of(state, mirror(state, r, p)));
                 });
         routes.addData("POST", one, this::accept);
+        routes.get(one + "/points/{point}", this::attributes);
+        routes.get(one + "/snapshots/{key}", this::snapshots);
         String volume = one + "/points/{point}/{key}";
         routes.get(volume + "/extents", this::extents);
         routes.addData("GET", volume + "/data", this::data);
@@ -109,13 +116,21 @@ public final class PeerHandlers {
                         peer,
                         Collections.emptySortedMap(),
                         offer.pool(),
-                        MirrorHandlers.DEFAULTS);
+                        MirrorDefinitions.DEFAULTS);
         if (Boolean.TRUE.equals(offer.checkOnly())) {
             if (known.isEmpty()) {
                 control.check(create);
             }
+            if (Boolean.TRUE.equals(offer.snapshots())
+                    && !MirrorExtras.areActive(control.newest())) {
+                throw ApiException.invalid(
+                        "it cannot receive snapshots", "run 'ashlar upgrade finalize' there");
+            }
             services.commands()
-                    .checkCopies(offer.volumes(), known.map(Mirror::pool).orElse(create.pool()));
+                    .checkCopies(
+                            offer.volumes(),
+                            known.map(Mirror::pool).orElse(create.pool()),
+                            known.map(this::renamable).orElse(Set.of()));
         } else if (known.isEmpty()) {
             control.submitPlain(create);
             events.record(request, Map.of("mirror", create.name()));
@@ -123,14 +138,45 @@ public final class PeerHandlers {
         return ApiResponse.empty();
     }
 
+    /** The volumes whose names the source's next point can give to others. */
+    private Set<VolumeId> renamable(Mirror mirror) {
+        Set<VolumeId> volumes = new TreeSet<>();
+        if (!mirror.extras().attributes().isEmpty()) {
+            volumes.addAll(mirror.volumes().keySet());
+            volumes.addAll(mirror.extras().unclaimedCopies(control.newest()));
+        }
+        return volumes;
+    }
+
+    private ApiResponse attributes(ApiRequest request, Routes.PathParameters path) {
+        Mirror mirror = mirror(control.current(), request, path);
+        UUID point = id(path.get("point"));
+        if (!mirror.role().sends()
+                || mirror.newest().filter(each -> each.id().equals(point)).isEmpty()) {
+            throw notOffered();
+        }
+        return ApiResponse.ok(PeerReports.attributes(mirror));
+    }
+
+    private ApiResponse snapshots(ApiRequest request, Routes.PathParameters path) {
+        ControlState state = control.current();
+        Mirror mirror = mirror(state, request, path);
+        return mirror.volume(id(path.get("key")))
+                .filter(_ -> mirror.role().sends() && mirror.extras().hasSnapshots())
+                .map(volume -> ApiResponse.ok(UserSnapshots.list(state, volume)))
+                .orElseThrow(PeerHandlers::notOffered);
+    }
+
+    private static ApiException notOffered() {
+        return ApiException.notFound("it no longer offers that point", "wait for the next one");
+    }
+
     private PointReader.Local volume(ApiRequest request, Routes.PathParameters path, String point) {
         ControlState state = control.current();
         Mirror mirror = mirror(state, request, path);
         return PointReader.Local.of(state, mirror, id(point), id(path.get("key")))
                 .filter(_ -> mirror.role().sends())
-                .orElseThrow(() ->
-                        ApiException.notFound(
-                                "it no longer offers that point", "wait for the next one"));
+                .orElseThrow(PeerHandlers::notOffered);
     }
 
     private ApiResponse extents(ApiRequest request, Routes.PathParameters path) {

@@ -1,0 +1,199 @@
+package io.ashlar.cli.mirror;
+
+import io.ashlar.api.MirrorSchemas.MirrorStatus;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+/**
+ * Changes the roles of all mirrors with one peer. A mirror that already has the wanted role is left
+ * alone, so a command that was interrupted can be repeated.
+ */
+final class PeerMirrors {
+    private final Connection connection;
+    private final Confirmation confirmation;
+    private final String peer;
+    private final List<MirrorStatus> mirrors;
+    private final StringBuilder done = new StringBuilder();
+    private final SequencedMap<String, String> failures = new LinkedHashMap<>();
+
+    PeerMirrors(Connection connection, Confirmation confirmation, String peer) {
+        this.connection = connection;
+        this.confirmation = confirmation;
+        this.peer = peer;
+        mirrors = list().valueStream().map(MirrorText::parse).toList();
+        if (mirrors.isEmpty()) {
+            throw CliException.failed(
+                    "no mirror has the peer " + peer + "; list them with 'ashlar mirror status'");
+        }
+    }
+
+    private JsonNode list() {
+        return JsonNodeFactory.instance
+                .arrayNode()
+                .addAll(
+                        connection
+                                .client()
+                                .get(MirrorCommand.PATH)
+                                .valueStream()
+                                .filter(mirror -> mirror.path("peer").asString("").equals(peer))
+                                .toList());
+    }
+
+    private List<String> names(Predicate<MirrorStatus> isWanted) {
+        return mirrors.stream().filter(isWanted).map(MirrorStatus::name).toList();
+    }
+
+    /** Starts none unless all can fail over, and starts all before it waits for any. */
+    void failOver() {
+        List<String> sources = names(mirror -> mirror.role().equals("source"));
+        forEach(sources, name -> post(name, "/failover?dryRun=true"));
+        if (!failures.isEmpty()) {
+            throw failed("nothing was changed, because these mirrors cannot fail over");
+        }
+        if (!isConfirmed(
+                sources,
+                "take the volumes of %s from this cluster's hosts, and make the peer the source",
+                false)) {
+            return;
+        }
+        forEach(sources, name -> post(name, "/failover"));
+        forEach(
+                names(mirror ->
+                        !mirror.role().equals("destination")
+                                && !failures.containsKey(mirror.name())),
+                name ->
+                        done.append(
+                                MirrorText.failedOver(
+                                        name, MirrorWait.forFailover(connection, name))));
+        finish();
+    }
+
+    /** One mirror that cannot be promoted does not keep the others' hosts waiting. */
+    void promote(boolean isForced) {
+        List<String> standby =
+                names(mirror ->
+                        isForced
+                                ? !mirror.role().equals("source")
+                                : mirror.role().equals("demoted"));
+        if (standby.isEmpty()
+                && !isForced
+                && !names(mirror -> !mirror.role().equals("source")).isEmpty()) {
+            throw CliException.failed(
+                    "the peer may be serving hosts; run 'ashlar mirror failover' there, or add --force if it is lost");
+        }
+        change(
+                standby,
+                "/promote?force=" + isForced,
+                "serve the volumes of %s from this cluster",
+                false,
+                (before, json) -> MirrorText.promoted(before, json, isForced));
+    }
+
+    void resync() {
+        change(
+                names(mirror ->
+                        mirror.state().equals("split-brain") || mirror.state().equals("mismatch")),
+                "/resync",
+                "take the volumes of %s from this cluster's hosts, keep their contents as snapshots, and replace them by the peer's",
+                true,
+                (before, _) -> MirrorText.resynced(before.name()));
+    }
+
+    private void change(
+            List<String> names,
+            String action,
+            String what,
+            boolean deletes,
+            BiFunction<MirrorStatus, JsonNode, String> text) {
+        if (confirmation.isDryRun()) {
+            forEach(
+                    names,
+                    name ->
+                            post(
+                                    name,
+                                    action + (action.contains("?") ? "&" : "?") + "dryRun=true"));
+            if (!failures.isEmpty()) {
+                throw failed("this would fail for these mirrors");
+            }
+        }
+        if (isConfirmed(names, what, deletes)) {
+            forEach(
+                    names,
+                    name -> {
+                        MirrorStatus before =
+                                mirrors.stream()
+                                        .filter(each -> each.name().equals(name))
+                                        .findFirst()
+                                        .orElseThrow();
+                        done.append(text.apply(before, post(name, action)));
+                    });
+            finish();
+        }
+    }
+
+    /** Returns false after a dry run. */
+    private boolean isConfirmed(List<String> names, String what, boolean deletes) {
+        var action =
+                new Confirmation.Action(
+                        what.formatted(
+                                names.isEmpty()
+                                        ? "no mirror"
+                                        : (names.size() == 1 ? "mirror " : "mirrors ")
+                                                + String.join(", ", names)),
+                        deletes);
+        if (confirmation.isDryRun()) {
+            connection.print(list(), () -> Confirmation.would(action));
+            return false;
+        }
+        if (!names.isEmpty()) {
+            confirmation.confirm(action);
+        }
+        return true;
+    }
+
+    private JsonNode post(String name, String action) {
+        return connection.client().change("POST", MirrorCommand.path(name) + action, null);
+    }
+
+    private void forEach(List<String> names, Consumer<String> step) {
+        for (String name : names) {
+            try {
+                step.accept(name);
+            } catch (CliException e) {
+                if (e.exitCode() == CliException.EXIT_UNREACHABLE) {
+                    throw e;
+                }
+                failures.put(name, String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private void finish() {
+        connection.print(
+                list(),
+                () ->
+                        done.isEmpty() && failures.isEmpty()
+                                ? "no mirror with peer " + peer + " needs this\n"
+                                : done.toString());
+        if (!failures.isEmpty()) {
+            throw failed("it has failed for these mirrors");
+        }
+    }
+
+    private CliException failed(String summary) {
+        return CliException.failed(
+                failures.entrySet().stream()
+                        .map(each -> each.getKey() + " (" + each.getValue() + ")")
+                        .collect(Collectors.joining(", ", summary + ": ", "")));
+    }
+}
