@@ -17,6 +17,12 @@ public final class ObjectCipher {
     private static final int TAG_BYTES = 16;
     private static final int NONCE_BYTES = 12;
 
+    /**
+     * The JVM uses AES instructions only after thousands of calls. With one call for each slice,
+     * the first hundreds of MiB would be encrypted in plain Java.
+     */
+    private static final int UPDATE_BYTES = 2048;
+
     /** A record is this much longer than its content. */
     public static final int OVERHEAD_BYTES = Integer.BYTES + TAG_BYTES;
 
@@ -41,7 +47,12 @@ public final class ObjectCipher {
         ByteBuffer.wrap(object).putInt(position, length);
         try {
             cipher.init(Cipher.ENCRYPT_MODE, key, nonce(position));
-            cipher.doFinal(plain, 0, plain.length, object, position + Integer.BYTES);
+            int at = 0;
+            int out = position + Integer.BYTES;
+            for (; plain.length - at > UPDATE_BYTES; at += UPDATE_BYTES) {
+                out += cipher.update(plain, at, UPDATE_BYTES, object, out);
+            }
+            cipher.doFinal(plain, at, plain.length - at, object, out);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }

@@ -57,6 +57,7 @@ final class S3Clients {
                                         ? Region.US_EAST_1
                                         : Region.of(location.region()))
                         .credentialsProvider(credentials(location))
+                        .putAuthScheme(new UnsignedUploads())
                         .defaultsMode(DefaultsMode.LEGACY)
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)

@@ -31,6 +31,9 @@ final class S3Store implements ObjectStore {
             Set.of("AccessDenied", "MethodNotAllowed", "ObjectLocked");
     private static final int CONFLICT_ATTEMPTS = 5;
 
+    /** The digest's intrinsic has no safepoint, so a whole pack at once would stall the node. */
+    private static final int DIGEST_BYTES = 64 << 10;
+
     private final S3Client client;
     private final String bucket;
     private final String prefix;
@@ -96,7 +99,9 @@ final class S3Store implements ObjectStore {
     private static String md5(byte[] data, int length) {
         try {
             MessageDigest digest = MessageDigest.getInstance("MD5");
-            digest.update(data, 0, length);
+            for (int at = 0; at < length; at += DIGEST_BYTES) {
+                digest.update(data, at, Math.min(DIGEST_BYTES, length - at));
+            }
             return Base64.getEncoder().encodeToString(digest.digest());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);

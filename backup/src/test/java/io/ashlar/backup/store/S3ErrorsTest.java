@@ -280,4 +280,14 @@ class S3ErrorsTest {
                 Map.of("HTTP_PROXY", address(), "NO_PROXY", noProxy));
         assertThat(requests.getLast()).startsWith(isDirect ? "/bucket" : "http://");
     }
+
+    @Test
+    void anUploadIsSignedWithItsMd5InPlaceOfItsSha256() {
+        responses.add(new Response(200, ""));
+        store.put("a", new byte[1]);
+        assertThat(headers.getLast().getFirst("X-Amz-Content-Sha256"))
+                .isEqualTo("UNSIGNED-PAYLOAD");
+        assertThat(headers.getLast().getFirst("Authorization"))
+                .containsPattern("SignedHeaders=[^,]*content-md5");
+    }
 }
