@@ -1,6 +1,7 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.cli.common.CliException;
+import io.ashlar.common.NativeLibraries;
 import io.ashlar.common.Reason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +32,11 @@ final class RecoveryProcess {
     void run(List<String> arguments, boolean isShown) {
         try {
             FileOwners.ensureMetadataDirectory(configuration, node.metadataDirectory());
-            Path temporary = Files.createTempDirectory("ashlar-recovery");
+            // RocksDB's native library is unpacked there.
+            Path parent =
+                    NativeLibraries.replacement(List.of())
+                            .orElse(Path.of(System.getProperty("java.io.tmpdir")));
+            Path temporary = Files.createTempDirectory(parent, "ashlar-recovery");
             try {
                 run(arguments, isShown, temporary);
             } finally {
