@@ -1,7 +1,8 @@
 package io.ashlar.common;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -14,7 +15,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
-/** Writes small files so that a power failure leaves either the old or the new contents. */
+/** Writes files so that a power failure leaves either the old or the new contents. */
 public final class DurableFile {
     public static final String PRIVATE = "rw-------";
     public static final String PUBLIC = "rw-r--r--";
@@ -27,6 +28,16 @@ public final class DurableFile {
      * @param mode as {@code ls -l} prints it; until it is set, only the owner can read the contents
      */
     public static void write(Path file, byte[] contents, String mode) throws IOException {
+        write(file, out -> out.write(contents), mode, null);
+    }
+
+    /** Writes the contents of a file. */
+    public interface Contents {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** As above, for contents of any size. If they throw, the file is unchanged. */
+    public static void write(Path file, Contents contents, String mode) throws IOException {
         write(file, contents, mode, null);
     }
 
@@ -37,20 +48,21 @@ public final class DurableFile {
     public static void rewrite(Path file, byte[] contents) throws IOException {
         Path target = file.toRealPath();
         PosixFileAttributes before = Files.readAttributes(target, PosixFileAttributes.class);
-        write(target, contents, PosixFilePermissions.toString(before.permissions()), before);
+        write(
+                target,
+                out -> out.write(contents),
+                PosixFilePermissions.toString(before.permissions()),
+                before);
     }
 
     private static void write(
-            Path file, byte[] contents, String mode, @Nullable PosixFileAttributes owners)
+            Path file, Contents contents, String mode, @Nullable PosixFileAttributes owners)
             throws IOException {
         Path directory = file.toAbsolutePath().resolveSibling("");
         Path draft = Files.createTempFile(directory, ".draft", "");
         try {
             try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-                ByteBuffer buffer = ByteBuffer.wrap(contents);
-                while (buffer.hasRemaining()) {
-                    channel.write(buffer);
-                }
+                contents.writeTo(Channels.newOutputStream(channel));
                 var view =
                         Files.getFileAttributeView(
                                 draft, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);

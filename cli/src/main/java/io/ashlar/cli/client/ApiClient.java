@@ -15,7 +15,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -184,12 +187,31 @@ public final class ApiClient {
 
     /** A successful response to a GET, whatever its type. */
     public HttpResponse<byte[]> download(String path) {
+        return download(path, HttpResponse.BodyHandlers.ofByteArray());
+    }
+
+    /** Writes a successful response to a GET into an existing file. */
+    public void download(String path, Path file) {
+        download(
+                path,
+                response ->
+                        response.statusCode() / 100 == 2
+                                ? BodySubscribers.mapping(
+                                        BodySubscribers.ofFile(
+                                                file,
+                                                StandardOpenOption.WRITE,
+                                                StandardOpenOption.TRUNCATE_EXISTING),
+                                        _ -> new byte[0])
+                                : BodySubscribers.ofByteArray());
+    }
+
+    private HttpResponse<byte[]> download(String path, HttpResponse.BodyHandler<byte[]> handler) {
         HttpResponse<byte[]> refused = null;
         String mismatch = null;
         List<String> silent = new ArrayList<>();
         for (URI node : nodes) {
             try {
-                HttpResponse<byte[]> response = send(node, "GET", path, null, "");
+                HttpResponse<byte[]> response = send(request(node, "GET", path, null, ""), handler);
                 if (response.statusCode() / 100 == 2) {
                     return response;
                 }
@@ -294,6 +316,11 @@ public final class ApiClient {
     private HttpResponse<byte[]> send(
             URI node, String method, String path, @Nullable Object body, String key)
             throws IOException {
+        return send(request(node, method, path, body, key));
+    }
+
+    private static HttpRequest.Builder request(
+            URI node, String method, String path, @Nullable Object body, String key) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node + path));
         request.timeout(TIMEOUT);
         if (!key.isEmpty()) {
@@ -308,16 +335,22 @@ public final class ApiClient {
                     method,
                     HttpRequest.BodyPublishers.ofByteArray(REQUESTS.writeValueAsBytes(body)));
         }
-        return send(request);
+        return request;
     }
 
     private HttpResponse<byte[]> send(HttpRequest.Builder request) throws IOException {
+        return send(request, HttpResponse.BodyHandlers.ofByteArray());
+    }
+
+    private HttpResponse<byte[]> send(
+            HttpRequest.Builder request, HttpResponse.BodyHandler<byte[]> handler)
+            throws IOException {
         URI uri = request.build().uri();
         if (!token.isEmpty() && uri.getScheme().equals("https")) {
             request.header("Authorization", "Bearer " + token);
         }
         try {
-            return client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+            return client.send(request.build(), handler);
         } catch (IOException e) {
             URI node = URI.create(uri.getScheme() + "://" + uri.getRawAuthority());
             Optional<String> mismatch = ConnectionFailure.mismatch(node, e);

@@ -7,12 +7,10 @@ import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.setup.RecoveryStartCommand;
 import io.ashlar.cli.setup.SurveyCommand;
-import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -20,7 +18,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** {@code ashlar recovery}. */
 @Command(
@@ -39,23 +36,23 @@ public final class RecoveryCommand {
     void backup(
             @Mixin Connection connection,
             @Parameters(paramLabel = "FILE", description = "The file to write.") Path file) {
-        JsonNode json = connection.client().get(PATH + "/backup");
-        var backup = Views.of(json, RecoverySchemas.Backup.class);
+
         if (Files.exists(file) && !Files.isRegularFile(file)) {
             throw CliException.failed(file + " is not a regular file; name another");
         }
+        JsonNode json;
         try {
-            DurableFile.write(
-                    file, Base64.getDecoder().decode(backup.contents()), DurableFile.PRIVATE);
+            json = StateExport.write(connection.client(), PATH + "/backup", file);
         } catch (IOException e) {
             throw CliException.failed(
                     file + " cannot be written (" + Reason.of(e) + "); name another file");
         }
+        var backup = Views.of(json, RecoverySchemas.Backup.class);
         if (!backup.current()) {
             connection.warn("the node has no contact with a leader, so this state may be old");
         }
         connection.print(
-                ((ObjectNode) json).put("contents", ""), // the secrets belong in the file only
+                json,
                 () -> "wrote " + file + ": the control state at index " + backup.index() + "\n");
     }
 
