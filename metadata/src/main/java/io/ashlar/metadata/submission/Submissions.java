@@ -229,6 +229,11 @@ public final class Submissions implements AutoCloseable {
                                 pending.viewIndex,
                                 pending.command);
                 bytes += EntryCodec.bytesOf(envelope);
+                if (bytes > EntryCodec.ENTRY_BYTES_MAX / 2 && !envelopes.isEmpty()) {
+                    // It is known to fit in an entry only by itself.
+                    toPropose.addFirst(pending);
+                    break;
+                }
                 envelopes.add(envelope);
                 batch.add(pending);
             }

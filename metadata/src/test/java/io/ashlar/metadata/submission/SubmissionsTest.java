@@ -58,6 +58,21 @@ class SubmissionsTest {
     }
 
     @Test
+    void aCommandThatNearlyFillsAnEntryGetsItsOwn() {
+        for (int i = 0; i < 20; i++) {
+            submit("h" + i);
+        }
+        Command large = new Command.DeleteProject("p".repeat(EntryCodec.ENTRY_BYTES_MAX - 200));
+        submissions.submit(
+                large, Runnable::run, outcome -> told.add(outcome.getClass().getSimpleName()));
+        while (!engine.proposals.isEmpty()) {
+            commit(engine.proposals.remove());
+            timer.run();
+        }
+        assertThat(told).hasSize(21).endsWith("Rejected");
+    }
+
+    @Test
     void whatTheEngineCouldNotPlaceIsRepeatedWithItsSequenceAndAppliedOnce() {
         submit("a");
         Proposal first = engine.proposals.remove();
