@@ -222,7 +222,7 @@ public final class Main implements Runnable {
                             names = "--limit",
                             paramLabel = "N",
                             description =
-                                    "Maximum number of entries, up to 4096; default:"
+                                    "Maximum number of entries, up to 6144; default:"
                                             + " ${DEFAULT-VALUE}.",
                             defaultValue = "100")
                     int limit) {

@@ -1,6 +1,7 @@
 package io.ashlar.metadata;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.command.UpgradeRules;
@@ -55,6 +56,7 @@ public final class MetadataServer implements AutoCloseable {
     private final Client client = new Client();
     private final ReadBarriers barriers;
     private volatile @Nullable Submissions listening;
+    private volatile Optional<String> snapshotProblem = Optional.empty();
 
     /** The nodes whose addresses the engine knows. */
     private volatile @Nullable SortedMap<NodeId, NodeRecord> knownNodes;
@@ -164,6 +166,13 @@ public final class MetadataServer implements AutoCloseable {
         return engine.status();
     }
 
+    /**
+     * Why the last attempt to take a snapshot failed, so that the log is kept; empty if it did not.
+     */
+    public Optional<String> snapshotProblem() {
+        return snapshotProblem;
+    }
+
     /** Whether the view has stalled while the cluster advances. */
     public boolean isStale() {
         return engine.isStale();
@@ -261,7 +270,14 @@ public final class MetadataServer implements AutoCloseable {
 
         @Override
         public byte[] save() {
-            return replica.save();
+            try {
+                byte[] snapshot = replica.save();
+                snapshotProblem = Optional.empty();
+                return snapshot;
+            } catch (WireFormatException e) {
+                snapshotProblem = Optional.of(String.valueOf(e.getMessage()));
+                throw e;
+            }
         }
 
         @Override

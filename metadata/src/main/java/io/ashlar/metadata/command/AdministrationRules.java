@@ -7,6 +7,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.DoneRequest;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Names;
+import io.ashlar.metadata.state.Projects;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,16 +40,17 @@ final class AdministrationRules {
                             + Names.quoted(request.key())
                             + " is no longer known; look at what it has done, and use another key");
         }
+        refusal = step.isVersion3() ? tooManySteps(step, request) : null;
+        if (refusal != null) {
+            return refusal;
+        }
         Result result = ControlStateMachine.apply(state, step.index(), command.change());
         if (!(result.outcome() instanceof Outcome.Applied(_, long value))) {
             return result;
         }
         Administration next = audited(result.state(), request, step.index());
         if (!request.key().isEmpty()) {
-            DoneRequest first =
-                    known == null
-                            ? new DoneRequest(step.index(), request.digest(), List.of(), 0, "")
-                            : known;
+            DoneRequest first = known == null ? begun(step, request) : known;
             next = next.with(request.key(), first.withValue(value));
         }
         return new Result(result.state().withAdministration(next), result.outcome());
@@ -80,13 +82,26 @@ final class AdministrationRules {
         }
         Administration next = audited(state, request, step.index());
         if (!request.key().isEmpty()) {
-            DoneRequest first =
-                    known == null
-                            ? new DoneRequest(step.index(), request.digest(), List.of(), 0, "")
-                            : known;
+            DoneRequest first = known == null ? begun(step, request) : known;
             next = next.with(request.key(), first.answered(command.status(), command.answer()));
         }
         return step.applied(state.withAdministration(next));
+    }
+
+    private static DoneRequest begun(Step step, AdminRequest request) {
+        String project = step.isVersion3() ? Projects.projectOf(request.token()) : "";
+        return new DoneRequest(step.index(), request.digest(), List.of(), 0, "", project);
+    }
+
+    /** The result of each step is kept with the request's key. */
+    static @Nullable Result tooManySteps(Step step, AdminRequest request) {
+        return request.key().isEmpty() || request.step() < Limits.STEPS_PER_REQUEST_MAX
+                ? null
+                : step.rejected(
+                        Reason.INVALID,
+                        "only a part was done, since one request makes at most "
+                                + Limits.STEPS_PER_REQUEST_MAX
+                                + " changes; repeat it with a new key for the rest");
     }
 
     private static @Nullable DoneRequest known(ControlState state, AdminRequest request) {
@@ -101,7 +116,12 @@ final class AdministrationRules {
      */
     private static Administration audited(ControlState state, AdminRequest request, long index) {
         Administration present = state.administration();
-        return request.step() == 0 ? present.with(request.entry(index)) : present;
+        if (request.step() != 0) {
+            return present;
+        }
+        return state.versions().active() >= 3
+                ? present.withFairly(request.entry(index))
+                : present.with(request.entry(index));
     }
 
     private static @Nullable Result refusal(Step step, AdminRequest request) {

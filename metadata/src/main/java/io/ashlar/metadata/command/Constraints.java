@@ -4,20 +4,36 @@ import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.state.ControlState;
 
 /**
- * The rules of format version 2 that hold for every command. They compare the state before and
- * after it, so a new command is covered without knowing of them. A command can be nested in
+ * The rules of format versions 2 and 3 that hold for every command. They compare the state before
+ * and after it, so a new command is covered without knowing of them. A command can be nested in
  * another, so they must be idempotent. They examine only the objects that the command has changed.
  */
 final class Constraints {
     private Constraints() {}
 
     static Result enforce(Step step, Command command, Result result) {
-        ControlState before = step.state();
-        if (before.versions().active() < 2
-                || !(result.outcome() instanceof Outcome.Applied)
-                || !isAffected(before, result.state())) {
+        if (step.state().versions().active() < 2
+                || !(result.outcome() instanceof Outcome.Applied)) {
             return result;
         }
+        Result checked =
+                isAffected(step.state(), result.state())
+                        ? ofVersion2(step, command, result)
+                        : result;
+        return step.isVersion3() && checked.outcome() instanceof Outcome.Applied
+                ? ofVersion3(step, command, checked)
+                : checked;
+    }
+
+    private static Result ofVersion3(Step step, Command command, Result result) {
+        ControlState after = VolumeJobs.tidied(new StateChange(step.state(), result.state()));
+        after = SettingRules.recorded(command, new StateChange(step.state(), after));
+        Result refusal = step.checksQuotas() ? Shares.refusal(step, command, after) : null;
+        return refusal != null ? refusal : new Result(after, result.outcome());
+    }
+
+    private static Result ofVersion2(Step step, Command command, Result result) {
+        ControlState before = step.state();
         ControlState after = SnapshotViews.tidied(new StateChange(before, result.state()));
         after = ProjectRules.tidied(before, after);
         var change = new StateChange(before, after);
@@ -25,7 +41,7 @@ final class Constraints {
         after = BackupMembership.tidied(before, after);
         Result refusal = MappingRules.exclusivityRefusal(step, change, after);
         if (refusal == null && step.checksQuotas()) {
-            refusal = ProjectQuotas.refusal(step, change);
+            refusal = ProjectQuotas.refusal(step, command, change);
         }
         if (refusal == null) {
             refusal = ProjectRules.scheduleRefusal(step, change);

@@ -89,7 +89,7 @@ final class HostGroupRules {
                             + Limits.HOSTS_PER_HOST_GROUP_MAX
                             + " hosts already; use another group");
         }
-        if (HostRules.countOfMappings(state) + group.volumes().size() > Limits.MAPPINGS_MAX) {
+        if (!HostRules.hasRoomForMappings(state, group.volumes().size())) {
             return HostRules.tooManyMappings(step);
         }
         TreeMap<Integer, Mapping> ofHost = new TreeMap<>(HostRules.ofHost(state, host));
@@ -172,7 +172,7 @@ final class HostGroupRules {
                                         + "; unmap it first");
             }
         }
-        if (HostRules.countOfMappings(state) + group.hosts().size() + 1 > Limits.MAPPINGS_MAX) {
+        if (!HostRules.hasRoomForMappings(state, group.hosts().size() + 1)) {
             return HostRules.tooManyMappings(step);
         }
         int lun = command.lun() == -1 ? lowestFree(state, group) : command.lun();

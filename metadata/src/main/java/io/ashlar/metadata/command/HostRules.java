@@ -10,14 +10,17 @@ import io.ashlar.metadata.state.HostRecord;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.Names;
+import io.ashlar.metadata.state.SortedMaps;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTotals.Sum;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Commands about hosts and their mappings. */
@@ -199,7 +202,7 @@ final class HostRules {
                         : step.rejected(Reason.EXISTS, sees(state, mapping) + "; unmap it first");
             }
         }
-        if (countOfMappings(state) >= Limits.MAPPINGS_MAX) {
+        if (!hasRoomForMappings(state, 1)) {
             return tooManyMappings(step);
         }
         int lun = wish.lun() == -1 ? lowestFree(state, mappings) : wish.lun();
@@ -391,12 +394,19 @@ final class HostRules {
      * Counts the mappings of hosts, including those through groups, of groups, and of trashed
      * volumes.
      */
-    static int countOfMappings(ControlState state) {
-        int ofHosts = state.mappings().values().stream().mapToInt(SortedMap::size).sum();
+    private static int countOfMappings(ControlState state, ToIntFunction<Map<?, ?>> size) {
+        int ofHosts = state.mappings().values().stream().mapToInt(size).sum();
         int kept = (int) state.volumeTable().total(Sum.KEPT_MAPPINGS);
         return ofHosts
                 + kept
-                + state.hostGroups().values().stream().mapToInt(g -> g.volumes().size()).sum();
+                + state.hostGroups().values().stream()
+                        .mapToInt(g -> size.applyAsInt(g.volumes()))
+                        .sum();
+    }
+
+    static boolean hasRoomForMappings(ControlState state, int more) {
+        return countOfMappings(state, SortedMaps::sizeAtMost) + more <= Limits.MAPPINGS_MAX
+                || countOfMappings(state, Map::size) + more <= Limits.MAPPINGS_MAX;
     }
 
     static Result tooManyMappings(Step step) {

@@ -15,6 +15,7 @@ import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.NodeRecord.AdminState;
+import io.ashlar.metadata.state.ProjectView;
 import io.ashlar.metadata.state.VolumeRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,7 @@ final class JobRules {
                                 "the node was made " + command.state(),
                                 command.stamp(),
                                 step.index());
-        return step.applied(state.withJobs(state.jobs().with(ended)), ended.id());
+        return step.applied(with(state, ended), ended.id());
     }
 
     private static Result noNode(Step step, NodeId node) {
@@ -296,8 +297,20 @@ final class JobRules {
         return state;
     }
 
-    private static ControlState with(ControlState state, JobRecord job) {
-        return state.withJobs(state.jobs().with(job));
+    static ControlState with(ControlState state, JobRecord job) {
+        return state.withJobs(
+                state.versions().active() >= 3
+                        ? state.jobs().with(job, each -> projectOf(state, each))
+                        : state.jobs().with(job));
+    }
+
+    /**
+     * The jobs of all removed volumes count as one project, which no real one can be named like.
+     */
+    private static String projectOf(ControlState state, JobRecord job) {
+        return ProjectView.volumeOf(job.kind())
+                .map(volume -> state.volumes().containsKey(volume) ? state.projectOf(volume) : ":")
+                .orElse("");
     }
 
     private static Result noJob(Step step, long id) {

@@ -104,7 +104,7 @@ final class PoolMoveRules {
                                 && job.kind() instanceof MovePool former
                                 && !PoolMoves.isInProgress(state, former))
                 .map(job -> job.ended(JobRecord.State.DONE, "", stamp, step.index()))
-                .map(ended -> new Step(state.withJobs(state.jobs().with(ended)), step.index()))
+                .map(ended -> new Step(JobRules.with(state, ended), step.index()))
                 .orElse(step);
     }
 

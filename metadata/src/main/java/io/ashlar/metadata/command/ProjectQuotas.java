@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Deleting a volume frees its quota at once, although the trash still holds its data. So that
  * repeated creation and deletion cannot fill the cluster, the usage with the trash is limited to
- * twice the quota.
+ * twice the quota. From format version 3 on, deleted ancestors do not count toward that limit: the
+ * control loop flattens their clones instead, and a much higher limit applies while it has not.
  */
 final class ProjectQuotas {
     private enum Resource {
@@ -46,7 +47,7 @@ final class ProjectQuotas {
 
     private ProjectQuotas() {}
 
-    static @Nullable Result refusal(Step step, StateChange change) {
+    static @Nullable Result refusal(Step step, Command command, StateChange change) {
         ControlState before = change.before();
         ControlState after = change.after();
         if (after.projects().all().isEmpty()) {
@@ -63,7 +64,8 @@ final class ProjectQuotas {
                     project == null
                             ? null
                             : excess(
-                                    project.quotas(),
+                                    step,
+                                    quotasFor(step, command, project.quotas()),
                                     usage(before, name, !hosts.isEmpty()),
                                     usage(after, name, !hosts.isEmpty()));
             if (excess != null) {
@@ -77,6 +79,13 @@ final class ProjectQuotas {
                 : tooMany(step, "schedules", step.state().schedules(), after.schedules());
     }
 
+    private static ProjectAmounts quotasFor(Step step, Command command, ProjectAmounts quotas) {
+        return step.isVersion3() && Shares.protectsData(command)
+                ? new ProjectAmounts(
+                        quotas.bytes(), quotas.volumes(), ProjectAmounts.UNLIMITED, quotas.hosts())
+                : quotas;
+    }
+
     private static ProjectUsage usage(ControlState state, String project, boolean countsHosts) {
         return ProjectUsage.ofVolumes(state, project)
                 .withHosts(
@@ -84,7 +93,7 @@ final class ProjectQuotas {
     }
 
     private static @Nullable String excess(
-            ProjectAmounts quotas, ProjectUsage before, ProjectUsage after) {
+            Step step, ProjectAmounts quotas, ProjectUsage before, ProjectUsage after) {
         for (Resource resource : Resource.values()) {
             long quota = resource.of(quotas);
             long live = resource.of(after.live());
@@ -94,16 +103,32 @@ final class ProjectQuotas {
                         + resource.unit
                         + ", and its quota is "
                         + quota
-                        + "; delete what is not needed, or have an administrator raise the quota";
+                        + (step.isVersion3() && resource == Resource.BYTES
+                                ? "; delete volumes or the snapshots from before a shrink, or have an administrator raise the quota"
+                                : "; delete what is not needed, or have an administrator raise the quota");
             }
-            long total = resource.of(after.total());
-            if (total - quota > quota && total > resource.of(before.total())) {
-                return total
+            long kept = resource.of(after.withoutAncestors());
+            if (kept - quota > quota && kept > resource.of(before.withoutAncestors())) {
+                return kept
                         + " "
                         + resource.unit
                         + " including deleted ones, which is more than twice its quota of "
                         + quota
-                        + "; purge the trash, or delete the snapshots and clones of deleted volumes";
+                        + (step.isVersion3()
+                                ? "; purge the trash, or delete the snapshots of deleted volumes"
+                                : "; purge the trash, or delete the snapshots and clones of deleted volumes");
+            }
+            long total = resource.of(after.total());
+            if (total > resource.of(before.total())
+                    && Math.ceilDiv(total, Limits.ANCESTOR_QUOTA_FACTOR) > quota) {
+                return total
+                        + " "
+                        + resource.unit
+                        + " including deleted ones that clones depend on, which is more than "
+                        + Limits.ANCESTOR_QUOTA_FACTOR
+                        + " times its quota of "
+                        + quota
+                        + "; wait for the flatten jobs or run 'ashlar volume flatten' on the clones, and delete the snapshots that they had before";
             }
         }
         return null;

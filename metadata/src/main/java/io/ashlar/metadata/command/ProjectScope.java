@@ -30,7 +30,9 @@ final class ProjectScope {
             return ProjectRules.notFound(step, project);
         }
         ControlState view = ProjectView.of(state, project);
-        Result trial = ControlStateMachine.apply(view, step.index(), command.change());
+        Result trial =
+                ControlStateMachine.nested(
+                        new Step(view, step.index()).withoutQuotas(), command.change());
         if (trial.outcome() instanceof Outcome.Rejected rejected) {
             return step.rejected(rejected.reason(), rejected.message());
         }
@@ -43,10 +45,9 @@ final class ProjectScope {
         if (newHosts.stream().anyMatch(state.hosts()::containsKey)) {
             return conflict(step, Reason.EXISTS);
         }
+        Command qualified = QualifiedNames.of(command.change(), project);
         // The enclosing command checks the quotas, so that their rejections keep their text.
-        Result result =
-                ControlStateMachine.nested(
-                        step.withoutQuotas(), QualifiedNames.of(command.change(), project));
+        Result result = ControlStateMachine.nested(step.withoutQuotas(), qualified);
         if (result.outcome() instanceof Outcome.Rejected rejected) {
             return conflict(step, rejected.reason());
         }
@@ -57,7 +58,8 @@ final class ProjectScope {
         for (String host : newHosts) {
             projects = projects.withHosts(SortedMaps.with(projects.hosts(), host, project));
         }
-        return new Result(result.state().withProjects(projects), result.outcome());
+        result = new Result(result.state().withProjects(projects), result.outcome());
+        return step.isVersion3() ? SettingRules.ofProject(step, qualified, result) : result;
     }
 
     /** Fails for a command with a name that {@link QualifiedNames} does not know. */

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.command;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.LegacyReservation;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationTable;
@@ -10,6 +11,9 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTotals.Sum;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -41,6 +45,12 @@ final class ReservationCommands {
         }
         ControlState next =
                 after.equals(volume.reservations()) ? state : state.withVolume(volume.with(after));
+        if (step.isVersion3()) {
+            if (Shares.refusal(step, BoundedCollection.REGISTRATIONS, next) != null) {
+                return step.applied(state, ReservationVerdict.NO_ROOM.code());
+            }
+            next = withBoundedNotices(next, volume.id());
+        }
         return step.applied(next, result.verdict().code());
     }
 
@@ -51,5 +61,44 @@ final class ReservationCommands {
         return held == null || state.isRegistered(held.ingress())
                 ? table
                 : table.apply(new ReservationChange.LegacyEnd(held), List.of()).table();
+    }
+
+    /**
+     * A notice outlives its registration, and a preemption must never be refused. So if there are
+     * too many, the volumes with the most lose theirs, until half are left. They only cause unit
+     * attentions.
+     *
+     * @param spared the volume whose notices are new
+     */
+    private static ControlState withBoundedNotices(ControlState state, VolumeId spared) {
+        if (state.volumeTable().total(Sum.NOTICES) <= Limits.NOTICES_MAX) {
+            return state;
+        }
+        Iterator<VolumeRecord> mostFirst =
+                state.volumes().values().stream()
+                        .filter(volume -> !volume.id().equals(spared))
+                        .sorted(
+                                Comparator.comparingInt(
+                                        volume -> -volume.reservations().notices().size()))
+                        .iterator();
+        ControlState next = state;
+        while (next.volumeTable().total(Sum.NOTICES) > Limits.NOTICES_MAX / 2
+                && mostFirst.hasNext()) {
+            VolumeRecord volume = mostFirst.next();
+            ReservationTable table = volume.reservations();
+            next =
+                    next.withVolume(
+                            volume.with(
+                                    new ReservationTable(
+                                            table.generation(),
+                                            table.registrations(),
+                                            table.reservation(),
+                                            table.legacy(),
+                                            table.noticeCount(),
+                                            Collections.emptySortedMap(),
+                                            table.last(),
+                                            table.protection())));
+        }
+        return next;
     }
 }

@@ -20,9 +20,13 @@ record Step(ControlState state, long index, boolean checksQuotas) {
         return new Step(state, index, false);
     }
 
+    boolean isVersion3() {
+        return state.versions().active() >= 3;
+    }
+
     /** Format version 2 also checks quotas on the intermediate states of a command. */
     Step forNestedCommand() {
-        return state.versions().active() < 3 ? this : withoutQuotas();
+        return isVersion3() ? withoutQuotas() : this;
     }
 
     Result applied(ControlState next, long value) {
@@ -34,8 +38,18 @@ record Step(ControlState state, long index, boolean checksQuotas) {
     }
 
     Result rejected(Reason reason, String message) {
-        String bounded =
-                message.length() <= MESSAGE_MAX ? message : message.substring(0, MESSAGE_MAX);
-        return new Result(state.at(index), new Outcome.Rejected(index, reason, bounded));
+        return new Result(state.at(index), new Outcome.Rejected(index, reason, truncated(message)));
+    }
+
+    /**
+     * From format version 3 on it keeps surrogate pairs whole, since half of one has no encoding.
+     */
+    private String truncated(String message) {
+        if (message.length() <= MESSAGE_MAX) {
+            return message;
+        }
+        boolean splitsPair =
+                isVersion3() && Character.isHighSurrogate(message.charAt(MESSAGE_MAX - 1));
+        return message.substring(0, splitsPair ? MESSAGE_MAX - 1 : MESSAGE_MAX);
     }
 }

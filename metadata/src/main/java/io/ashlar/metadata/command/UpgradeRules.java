@@ -72,7 +72,9 @@ public final class UpgradeRules {
                             + named(lacking)
                             + "; upgrade and start every node, or remove those that are gone");
         }
-        return step.applied(state.withVersions(versions.withActive(command.format())));
+        ControlState next =
+                state.withVersions(versions.withActive(command.format())).at(step.index());
+        return step.applied(command.format() >= 3 ? VolumeJobs.withoutOrphans(next) : next);
     }
 
     private static String named(List<NodeId> nodes) {

@@ -25,7 +25,12 @@ public interface ReplicatedStateMachine {
      */
     default void publish() {}
 
-    /** Serializes the whole state. */
+    /**
+     * Serializes the whole state.
+     *
+     * @throws io.ashlar.common.WireFormatException if {@link #load} would not restore it. This does
+     *     not halt the node: the engine keeps its log, and tries again later
+     */
     byte[] save();
 
     /** Replaces the whole state with the result of {@link #save}, from this node or another. */

@@ -4,6 +4,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.VolumeJobs;
 import io.ashlar.metadata.healing.HealingRules.Rule;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.JobKind;
@@ -26,6 +27,8 @@ import java.util.function.Predicate;
  * derived from the control state, so the next leader computes the same.
  */
 final class JobController {
+    private static final int ORPHANS_PER_PASS_MAX = 256;
+
     /** A running job's new state, remaining work and note. */
     private record Progress(State state, long left, String note) {
         static Progress running(long left, String note) {
@@ -167,13 +170,24 @@ final class JobController {
         submit(job, judgement);
     }
 
-    /** Cancels a paused job that has become obsolete. */
+    /**
+     * Cancels a paused job that has become obsolete. From format version 3 on, the state machine
+     * ends the jobs of a deleted volume itself.
+     */
     private void cancelIfObsolete(JobRecord job) {
         Progress judgement =
                 switch (job.kind()) {
                     case JobKind.Drain(var node) when !state.nodes().containsKey(node) ->
                             drain(node);
                     case JobKind.Rebuild(var process) -> rebuild(process);
+                    // The fill of a volume in the trash cannot be cancelled.
+                    case JobKind.Flatten(var volume, _)
+                            when state.backups().bases().containsKey(volume) ->
+                            null;
+                    case JobKind kind
+                            when VolumeJobs.isOrphaned(state, kind)
+                                    && commands.size() < ORPHANS_PER_PASS_MAX ->
+                            new Progress(State.CANCELLED, 0, VolumeJobs.DELETED);
                     default -> null;
                 };
         if (judgement != null && judgement.state == State.CANCELLED) {
@@ -266,7 +280,7 @@ final class JobController {
 
     private Progress scrub(JobRecord job, JobKind.Scrub scrub) {
         if (scrub.volume().isPresent() && !state.volumes().containsKey(scrub.volume().get())) {
-            return new Progress(State.FAILED, job.left().size(), "the volume was deleted");
+            return new Progress(State.FAILED, job.left().size(), VolumeJobs.DELETED);
         }
         return byGroup(job);
     }
@@ -274,7 +288,7 @@ final class JobController {
     private Progress flatten(JobRecord job, VolumeId id, long since) {
         VolumeRecord volume = state.volumes().get(id);
         if (volume == null || volume.isTrashed()) {
-            return new Progress(State.FAILED, job.left().size(), "the volume was deleted");
+            return new Progress(State.FAILED, job.left().size(), VolumeJobs.DELETED);
         }
         if (volume.layers().since() != since) {
             return new Progress(State.FAILED, job.left().size(), "the volume was rolled back");
@@ -285,7 +299,7 @@ final class JobController {
     private Progress movePool(JobRecord job, JobKind.MovePool move) {
         VolumeRecord volume = state.volumes().get(move.volume());
         if (volume == null || volume.isTrashed()) {
-            return new Progress(State.FAILED, job.left().size(), "the volume was deleted");
+            return new Progress(State.FAILED, job.left().size(), VolumeJobs.DELETED);
         }
         if (volume.pool() == move.pool()) {
             return new Progress(State.DONE, 0, "");

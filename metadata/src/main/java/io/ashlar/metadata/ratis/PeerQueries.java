@@ -95,7 +95,7 @@ final class PeerQueries {
     }
 
     byte[] view(Voter peer) throws IOException {
-        try (RaftClient client = clientOf(peer)) {
+        try (RaftClient client = clientOf(peer, RatisProperties.forView(properties))) {
             RaftClientReply reply =
                     client.io()
                             .sendStaleRead(
@@ -136,13 +136,17 @@ final class PeerQueries {
     }
 
     private RaftClient clientOf(Voter peer) {
+        return clientOf(peer, properties);
+    }
+
+    private RaftClient clientOf(Voter peer, RaftProperties settings) {
         RaftPeer there =
                 RaftPeer.newBuilder()
                         .setId(Peers.id(peer.node()))
                         .setAddress(RaftAddresses.exactly(peer.raftAddress()))
                         .build();
         return RaftClient.newBuilder()
-                .setProperties(properties)
+                .setProperties(settings)
                 .setParameters(parameters)
                 .setRaftGroup(RaftGroup.valueOf(group, there))
                 .setRetryPolicy(RetryPolicies.noRetry())

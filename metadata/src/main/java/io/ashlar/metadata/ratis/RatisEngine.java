@@ -259,7 +259,8 @@ public final class RatisEngine implements ConsensusEngine {
         RatisCalls.Call<Void> read =
                 () -> submit(RaftClientRequest.readRequestType(), Message.EMPTY, timeout);
         return calls.submit(() -> run.confirmLeadership(), timeout)
-                .thenCompose(_ -> calls.submit(read, timeout));
+                .thenCompose(_ -> calls.submit(read, timeout))
+                .thenRun(() -> run.checkLeaderHasReplayed());
     }
 
     @Override

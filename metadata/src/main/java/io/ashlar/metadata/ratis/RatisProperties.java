@@ -29,6 +29,7 @@ final class RatisProperties {
     private static final String RETRY_FOLLOWER = "10ms,10, 300ms,1000000000";
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration CLOSE_AFTER_PAUSE = Duration.ofSeconds(60);
 
     private RatisProperties() {}
@@ -44,6 +45,14 @@ final class RatisProperties {
                 !RaftServerConfigKeys.Log.unsafeFlushEnabled(properties)
                         && !RaftServerConfigKeys.Log.asyncFlushEnabled(properties),
                 "the log must be synced before it is acknowledged");
+        return properties;
+    }
+
+    /** For a client that gets the whole control state in one message. */
+    static RaftProperties forView(RaftProperties usual) {
+        RaftProperties properties = new RaftProperties(usual);
+        GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(Integer.MAX_VALUE));
+        RaftClientConfigKeys.Rpc.setRequestTimeout(properties, time(VIEW_TIMEOUT));
         return properties;
     }
 

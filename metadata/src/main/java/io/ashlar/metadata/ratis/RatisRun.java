@@ -2,6 +2,7 @@ package io.ashlar.metadata.ratis;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.EngineConfig;
+import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import java.io.IOException;
 import java.time.Duration;
@@ -204,6 +205,15 @@ final class RatisRun implements AutoCloseable {
         return division.getInfo().isAlive()
                 && division.getInfo().isLeader()
                 && machine.publishedTerm() == division.getInfo().getCurrentTerm();
+    }
+
+    /**
+     * Ratis lets the only voter serve a read index before it has committed an entry of its term.
+     */
+    void checkLeaderHasReplayed() {
+        if (division.getInfo().isLeader() && !isCaughtUpLeader()) {
+            throw new EngineException("this node is still replaying its log");
+        }
     }
 
     boolean isClosed() {

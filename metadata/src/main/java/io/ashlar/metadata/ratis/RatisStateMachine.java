@@ -34,12 +34,19 @@ import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ratis's view of our state machine: entries, snapshots and life cycle. The updater thread of Ratis
  * applies, saves and loads; so none of these overlap.
  */
 final class RatisStateMachine extends BaseStateMachine {
+    private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
+
+    /** Once a snapshot is due, Ratis asks for one after every entry. */
+    static final int SAVE_RETRY_ENTRIES = 500;
+
     private final ReplicatedStateMachine machine;
     private final Function<NodeId, Optional<String>> addresses;
     private final Runnable committed;
@@ -57,6 +64,9 @@ final class RatisStateMachine extends BaseStateMachine {
 
     /** The last index applied to our state machine, which may be ahead of Ratis's. */
     private volatile long applied;
+
+    /** After a failed attempt to save the state, the log index of the next. */
+    private long nextSaveIndex;
 
     /**
      * @param applied the last index that an earlier run in this process applied, or -1; those
@@ -263,7 +273,20 @@ final class RatisStateMachine extends BaseStateMachine {
         if (newest != null && newest.getIndex() >= last.getIndex()) {
             return newest.getIndex();
         }
-        byte[] bytes = machine.save();
+        if (last.getIndex() < nextSaveIndex) {
+            return RaftLog.INVALID_LOG_INDEX;
+        }
+        byte[] bytes;
+        try {
+            bytes = machine.save();
+        } catch (WireFormatException e) {
+            LOG.error(
+                    "no snapshot is taken at log index {}, and the log is kept: {}",
+                    last.getIndex(),
+                    e.getMessage());
+            nextSaveIndex = last.getIndex() + SAVE_RETRY_ENTRIES;
+            return RaftLog.INVALID_LOG_INDEX;
+        }
         Path file = storage.getSnapshotFile(last.getTerm(), last.getIndex()).toPath();
         try (AtomicFileOutputStream out = new AtomicFileOutputStream(file.toFile())) {
             try {

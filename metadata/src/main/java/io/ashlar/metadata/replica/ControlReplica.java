@@ -62,13 +62,13 @@ public final class ControlReplica {
         return sessions.outcomeOf(client, sequence);
     }
 
-    /** Serializes the whole state, for {@link #load}. */
+    /**
+     * Serializes the whole state, for {@link #load}.
+     *
+     * @throws WireFormatException if loading the result would not restore the state
+     */
     public byte[] save() {
-        ByteBuf out = Unpooled.buffer(4096);
-        SnapshotCodec.write(out, new Snapshot(state, sessions.image()));
-        byte[] bytes = new byte[out.readableBytes()];
-        out.readBytes(bytes);
-        return bytes;
+        return SnapshotCodec.encodeVerified(new Snapshot(state, sessions.image()));
     }
 
     /**
@@ -78,6 +78,8 @@ public final class ControlReplica {
     public void load(byte[] snapshot) {
         Snapshot loaded = SnapshotCodec.read(Unpooled.wrappedBuffer(snapshot));
         checkSupported(loaded.state());
+        // Here, so that no event loop has to at its first query.
+        loaded.state().volumeTable().buildIndexes();
         state = loaded.state();
         sessions = new Sessions(loaded.sessions());
     }

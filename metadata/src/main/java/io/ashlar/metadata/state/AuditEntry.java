@@ -17,4 +17,9 @@ public record AuditEntry(
         String user,
         String action,
         String detail,
-        String token) {}
+        String token) {
+    /** Of its token; empty for none. */
+    public String project() {
+        return Projects.projectOf(token);
+    }
+}

@@ -108,7 +108,7 @@ public record ControlState(
         hostGroups = indexedGroups(hostGroups);
     }
 
-    private static MapByVolume<String, SortedMap<Integer, Mapping>> indexedMappings(
+    static MapByVolume<String, SortedMap<Integer, Mapping>> indexedMappings(
             SortedMap<String, SortedMap<Integer, Mapping>> mappings) {
         return MapByVolume.of(
                 mappings,
@@ -116,8 +116,7 @@ public record ControlState(
                         ofHost.values().stream().map(Mapping::volume).collect(Collectors.toSet()));
     }
 
-    private static MapByVolume<String, HostGroup> indexedGroups(
-            SortedMap<String, HostGroup> groups) {
+    static MapByVolume<String, HostGroup> indexedGroups(SortedMap<String, HostGroup> groups) {
         return MapByVolume.of(groups, group -> new HashSet<>(group.volumes().values()));
     }
 
@@ -507,6 +506,12 @@ public record ControlState(
     public String nameOf(VolumeId id) {
         VolumeRecord volume = volumes.get(id);
         return volume == null ? id.toString() : "volume " + volume.name();
+    }
+
+    /** Empty if the volume is in no project, or does not exist. */
+    public String projectOf(VolumeId id) {
+        VolumeRecord volume = volumes.get(id);
+        return volume == null ? "" : volume.project();
     }
 
     /** A mutable copy. */

@@ -7,71 +7,67 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** The read-only {@link SortedMap} interface of a persistent map, for classes that add indexes. */
+/** The read-only {@link SortedMap} interface of a persistent map, for classes that wrap one. */
 abstract class ForwardingSortedMap<K, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
-    final TreePMap<K, V> entries;
-
-    ForwardingSortedMap(TreePMap<K, V> entries) {
-        this.entries = entries;
-    }
+    abstract TreePMap<K, V> entries();
 
     @Override
     public @Nullable V get(Object key) {
-        return entries.get(key);
+        return entries().get(key);
     }
 
     @Override
     public boolean containsKey(Object key) {
-        return entries.containsKey(key);
+        return entries().containsKey(key);
     }
 
     @Override
     public int size() {
-        return entries.size();
+        return entries().size();
     }
 
     @Override
     public Set<K> keySet() {
-        return entries.keySet();
+        return entries().keySet();
     }
 
     @Override
     public Set<Entry<K, V>> entrySet() {
-        return entries.entrySet();
+        return entries().entrySet();
     }
 
     @Override
     public Comparator<? super K> comparator() {
-        return entries.comparator();
+        return entries().comparator();
     }
 
     @Override
     public SortedMap<K, V> subMap(K from, K to) {
-        return entries.subMap(from, to);
+        return entries().subMap(from, to);
     }
 
     @Override
     public SortedMap<K, V> headMap(K to) {
-        return entries.headMap(to);
+        return entries().headMap(to);
     }
 
     @Override
     public SortedMap<K, V> tailMap(K from) {
-        return entries.tailMap(from);
+        return entries().tailMap(from);
     }
 
     @Override
     public SortedMap<K, V> reversed() {
-        return entries.descendingMap();
+        return entries().descendingMap();
     }
 
     @Override
     public K firstKey() {
-        return entries.firstKey();
+        return entries().firstKey();
     }
 
     @Override
     public K lastKey() {
-        return entries.lastKey();
+        return entries().lastKey();
     }
 }

@@ -2,9 +2,12 @@ package io.ashlar.metadata.state;
 
 import io.ashlar.common.PgId;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -65,16 +68,22 @@ public record JobBoard(
 
     /** Adds or updates a job, dropping the oldest ended job if there are too many. */
     public JobBoard with(JobRecord job) {
-        TreeMap<Long, JobRecord> jobs = new TreeMap<>(all);
-        jobs.put(job.id(), job);
-        long ended = jobs.values().stream().filter(other -> !other.isOpen()).count();
-        if (ended > Limits.JOBS_ENDED_MAX) {
-            jobs.values().stream()
-                    .filter(other -> !other.isOpen())
-                    .min(
-                            java.util.Comparator.comparingLong(JobRecord::index)
-                                    .thenComparingLong(JobRecord::id))
-                    .ifPresent(oldest -> jobs.remove(oldest.id()));
+        return with(job, _ -> "");
+    }
+
+    /** As above, but {@link Eviction} chooses among the ended jobs, by their projects. */
+    public JobBoard with(JobRecord job, Function<JobRecord, String> project) {
+        SortedMap<Long, JobRecord> jobs = SortedMaps.with(all, job.id(), job);
+        List<JobRecord> ended = jobs.values().stream().filter(other -> !other.isOpen()).toList();
+        if (ended.size() > Limits.JOBS_ENDED_MAX) {
+            List<JobRecord> oldestFirst =
+                    ended.stream()
+                            .sorted(
+                                    Comparator.comparingLong(JobRecord::index)
+                                            .thenComparingLong(JobRecord::id))
+                            .toList();
+            int dropped = Eviction.choose(oldestFirst.stream().map(project).toList());
+            jobs = SortedMaps.without(jobs, oldestFirst.get(dropped).id());
         }
         return new JobBoard(Math.max(nextId, job.id() + 1), jobs, scrubs);
     }

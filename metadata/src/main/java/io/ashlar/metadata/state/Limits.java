@@ -79,6 +79,30 @@ public final class Limits {
     /** Host groups of one project, and its schedules, so that it cannot use up the cluster's. */
     public static final int GROUPS_AND_SCHEDULES_PER_PROJECT_MAX = 64;
 
+    /** A project may have this fraction of each collection that all of them share. */
+    public static final int PROJECT_SHARE_DIVISOR = 4;
+
+    /** All projects together leave this fraction of such a collection to the administrators. */
+    public static final int ADMIN_RESERVE_DIVISOR = 8;
+
+    /** With its deleted ancestors, a project may have this many times its quotas. */
+    public static final int ANCESTOR_QUOTA_FACTOR = 8;
+
+    /** Encoded size of the labels and spans of all volumes, snapshots and copy points. */
+    public static final int VOLUME_DETAIL_BYTES_MAX = 128 << 20;
+
+    /** Notices about reservations, of all volumes together. */
+    public static final int NOTICES_MAX = 131_072;
+
+    /** Additional NQNs of all hosts together. */
+    public static final int NQNS_MAX = 65_536;
+
+    /** Members of all host groups together. */
+    public static final int HOST_GROUP_MEMBERS_MAX = 65_536;
+
+    /** Volumes of all schedules together; one counts for each schedule that it is in. */
+    public static final int SCHEDULED_VOLUMES_MAX = 262_144;
+
     /** Length of the name of a pool, a volume or a failure domain. */
     public static final int NAME_MAX = 63;
 
@@ -94,10 +118,8 @@ public final class Limits {
     /** Scrubs that run or wait at a time. */
     public static final int SCRUBS_OPEN_MAX = 16;
 
-    /**
-     * Jobs that run or are paused: a drain and a rebuild for each node, one rebalance, the scrubs.
-     */
-    public static final int JOBS_OPEN_MAX = 2 * NODES_MAX + 1 + SCRUBS_OPEN_MAX;
+    /** Flattens and pool moves that run or are paused, without the fills of external bases. */
+    public static final int VOLUME_JOBS_MAX = 1024;
 
     /** Ended jobs that are remembered. */
     public static final int JOBS_ENDED_MAX = 256;
@@ -107,6 +129,9 @@ public final class Limits {
 
     /** Entries of the audit log that the control state keeps; nodes' logs have the older ones. */
     public static final int AUDIT_ENTRIES_MAX = 4096;
+
+    /** Older entries that are kept because another project's requests have pushed them out. */
+    public static final int DISPLACED_AUDIT_ENTRIES_MAX = 2048;
 
     /** Length of an audit entry's action, and of its detail. */
     public static final int AUDIT_TEXT_MAX = 300;
@@ -119,6 +144,9 @@ public final class Limits {
 
     /** Requests with a key that are remembered, the newest. */
     public static final int KEYED_REQUESTS_MAX = 1024;
+
+    /** Commands of one request with a key. */
+    public static final int STEPS_PER_REQUEST_MAX = 1024;
 
     /** Length of a request's key. */
     public static final int REQUEST_KEY_MAX = 64;

@@ -1,9 +1,11 @@
 package io.ashlar.metadata.state;
 
 import io.ashlar.common.VolumeId;
+import java.util.Collections;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -13,15 +15,22 @@ import org.pcollections.TreePMap;
  * that refer to it. The first query builds the index, and updates maintain it from then on.
  */
 final class MapByVolume<K extends Comparable<? super K>, V> extends ForwardingSortedMap<K, V> {
+    private final TreePMap<K, V> entries;
     private final Function<V, Set<VolumeId>> volumes;
+    private final @Nullable Candidates<K> candidates;
     private volatile @Nullable Index<VolumeId, K> index;
+
+    /** What a part of a larger map has instead of an index. */
+    private record Candidates<K>(Function<VolumeId, Set<K>> ofWhole, SortedSet<K> updated) {}
 
     private MapByVolume(
             TreePMap<K, V> entries,
             Function<V, Set<VolumeId>> volumes,
+            @Nullable Candidates<K> candidates,
             @Nullable Index<VolumeId, K> index) {
-        super(entries);
+        this.entries = entries;
         this.volumes = volumes;
+        this.candidates = candidates;
         this.index = index;
     }
 
@@ -32,10 +41,31 @@ final class MapByVolume<K extends Comparable<? super K>, V> extends ForwardingSo
             SortedMap<K, V> map, Function<V, Set<VolumeId>> volumes) {
         return map instanceof MapByVolume<K, V> same
                 ? same
-                : new MapByVolume<>(TreePMap.fromSortedMap(map), volumes, null);
+                : new MapByVolume<>(TreePMap.fromSortedMap(map), volumes, null, null);
+    }
+
+    /**
+     * The same map without an index of its own.
+     *
+     * @param keys gives at least the keys that refer to a volume
+     */
+    MapByVolume<K, V> searchedBy(Function<VolumeId, Set<K>> keys) {
+        return new MapByVolume<>(
+                entries, volumes, new Candidates<>(keys, Collections.emptySortedSet()), null);
+    }
+
+    @Override
+    TreePMap<K, V> entries() {
+        return entries;
     }
 
     SortedSet<K> keysOf(VolumeId volume) {
+        if (candidates != null) {
+            SortedSet<K> keys = new TreeSet<>(candidates.updated());
+            keys.addAll(candidates.ofWhole().apply(volume));
+            keys.removeIf(key -> !volumesOf(get(key)).contains(volume));
+            return keys;
+        }
         Index<VolumeId, K> known = index;
         if (known == null) {
             known = new Index<>();
@@ -53,6 +83,11 @@ final class MapByVolume<K extends Comparable<? super K>, V> extends ForwardingSo
         return new MapByVolume<>(
                 value == null ? entries.minus(key) : entries.plus(key, value),
                 volumes,
+                candidates == null
+                        ? null
+                        : new Candidates<>(
+                                candidates.ofWhole(),
+                                SortedMaps.withMember(candidates.updated(), key, true)),
                 known == null ? null : known.updated(key, volumesOf(get(key)), volumesOf(value)));
     }
 

@@ -4,6 +4,7 @@ import io.ashlar.common.Sizes;
 import io.ashlar.metadata.state.VolumeTotals.Sum;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /**
  * What a project uses of its quotas.
@@ -11,10 +12,12 @@ import java.util.TreeMap;
  * @param live everything outside the trash
  * @param trashed the volumes in the trash, with their snapshots, and deleted volumes whose data
  *     other volumes or snapshots still use
+ * @param ancestors from format version 3 on, the deleted volumes that only clones still use; they
+ *     are not in {@code trashed} then
  */
-public record ProjectUsage(ProjectAmounts live, ProjectAmounts trashed) {
+public record ProjectUsage(ProjectAmounts live, ProjectAmounts trashed, ProjectAmounts ancestors) {
     public static final ProjectUsage NONE =
-            new ProjectUsage(ProjectAmounts.ZERO, ProjectAmounts.ZERO);
+            new ProjectUsage(ProjectAmounts.ZERO, ProjectAmounts.ZERO, ProjectAmounts.ZERO);
 
     /** By project; one that uses nothing has no entry. */
     public static SortedMap<String, ProjectUsage> of(ControlState state) {
@@ -30,21 +33,33 @@ public record ProjectUsage(ProjectAmounts live, ProjectAmounts trashed) {
         return all;
     }
 
-    /** Without the hosts. */
+    /**
+     * Without the hosts. From format version 3 on, a volume counts with at least the size of its
+     * largest snapshot.
+     */
     public static ProjectUsage ofVolumes(ControlState state, String project) {
         VolumeTable volumes = state.volumeTable().ofProject(project);
-
+        ToLongFunction<Sum> sinceVersion3 =
+                sum -> state.versions().active() >= 3 ? volumes.total(sum) : 0;
+        long ancestors = sinceVersion3.applyAsLong(Sum.ANCESTORS);
+        long ancestorBlocks = sinceVersion3.applyAsLong(Sum.ANCESTOR_BLOCKS);
+        long liveBlocks =
+                volumes.total(Sum.LIVE_BLOCKS) + sinceVersion3.applyAsLong(Sum.LIVE_SHRUNK_BLOCKS);
+        long trashedBlocks =
+                volumes.total(Sum.TRASHED_BLOCKS)
+                        + sinceVersion3.applyAsLong(Sum.TRASHED_SHRUNK_BLOCKS);
         return new ProjectUsage(
                 new ProjectAmounts(
-                        bytes(volumes.total(Sum.LIVE_BLOCKS)),
+                        bytes(liveBlocks),
                         volumes.total(Sum.LIVE_VOLUMES),
                         volumes.total(Sum.LIVE_SNAPSHOTS),
                         0),
                 new ProjectAmounts(
-                        bytes(volumes.total(Sum.TRASHED_BLOCKS)),
-                        volumes.total(Sum.TRASHED_VOLUMES),
+                        bytes(trashedBlocks - ancestorBlocks),
+                        volumes.total(Sum.TRASHED_VOLUMES) - ancestors,
                         volumes.total(Sum.TRASHED_SNAPSHOTS),
-                        0));
+                        0),
+                new ProjectAmounts(bytes(ancestorBlocks), ancestors, 0, 0));
     }
 
     /** Saturates like {@link ProjectAmounts#plus}. */
@@ -54,12 +69,25 @@ public record ProjectUsage(ProjectAmounts live, ProjectAmounts trashed) {
                 : blocks * Sizes.BLOCK_BYTES;
     }
 
-    public ProjectAmounts total() {
+    public ProjectAmounts withoutAncestors() {
         return live.plus(trashed);
+    }
+
+    public ProjectAmounts total() {
+        return withoutAncestors().plus(ancestors);
+    }
+
+    /** Whether the deleted ancestors take the project above twice a quota. */
+    public boolean needsFlattening(ProjectAmounts quotas) {
+        return ancestors.volumes() > 0
+                && (total().bytes() - quotas.bytes() > quotas.bytes()
+                        || total().volumes() - quotas.volumes() > quotas.volumes());
     }
 
     public ProjectUsage withHosts(long hosts) {
         return new ProjectUsage(
-                new ProjectAmounts(live.bytes(), live.volumes(), live.snapshots(), hosts), trashed);
+                new ProjectAmounts(live.bytes(), live.volumes(), live.snapshots(), hosts),
+                trashed,
+                ancestors);
     }
 }

@@ -10,7 +10,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The control state as one project sees it (ADR 36): its own objects under their local names, and
@@ -117,25 +119,25 @@ public final class ProjectView {
     }
 
     private SortedMap<String, SortedMap<Integer, Mapping>> mappings() {
-        SortedMap<String, SortedMap<Integer, Mapping>> own = new TreeMap<>();
-        ofOwnHosts(state.mappings())
-                .forEach((host, all) -> {
-                    var ofHost = new TreeMap<>(all);
-                    ofHost.values()
-                            .removeIf(mapping ->
-                                    !volumes.containsKey(mapping.volume())
-                                            || !isOwn(MappingTarget.of(mapping)));
-                    ofHost.replaceAll((lun, mapping) ->
-                            new Mapping(
-                                    host,
-                                    mapping.volume(),
-                                    lun,
-                                    mapping.group().map(Projects::localName)));
-                    if (!ofHost.isEmpty()) {
-                        own.put(host, Collections.unmodifiableSortedMap(ofHost));
-                    }
-                });
-        return own;
+        SortedMap<String, SortedMap<Integer, Mapping>> own =
+                new TreeMap<>(ofOwnHosts(state.mappings()));
+        own.replaceAll((_, all) ->
+                new LazyMap<>(
+                        all.keySet(),
+                        lun -> Optional.ofNullable(all.get(lun)).flatMap(this::seen)));
+        own.values().removeIf(SortedMap::isEmpty);
+        return ControlState.indexedMappings(own).searchedBy(state::hostsWith);
+    }
+
+    private Optional<Mapping> seen(Mapping mapping) {
+        return volumes.containsKey(mapping.volume()) && isOwn(MappingTarget.of(mapping))
+                ? Optional.of(
+                        new Mapping(
+                                mapping.host(),
+                                mapping.volume(),
+                                mapping.lun(),
+                                mapping.group().map(Projects::localName)))
+                : Optional.empty();
     }
 
     private SortedMap<String, HostGroup> hostGroups() {
@@ -144,8 +146,16 @@ public final class ProjectView {
                 new HostGroup(
                         name,
                         ownHosts(group.hosts()),
-                        retained(group.volumes(), (_, volume) -> volumes.containsKey(volume))));
-        return own;
+                        new LazyMap<>(
+                                group.volumes().keySet(),
+                                lun ->
+                                        Optional.ofNullable(group.volumes().get(lun))
+                                                .filter(volumes::containsKey))));
+        return ControlState.indexedGroups(own)
+                .searchedBy(volume ->
+                        state.hostGroupsWith(volume).stream()
+                                .map(group -> Projects.localName(group.name()))
+                                .collect(Collectors.toSet()));
     }
 
     private SortedMap<String, SnapshotSchedule> schedules() {
@@ -156,17 +166,22 @@ public final class ProjectView {
 
     private MappingBook mappingBook() {
         MappingBook book = state.mappingBook();
-        var modes = new TreeMap<>(ofOwnVolumes(book.modes()));
-        modes.replaceAll((_, ofVolume) ->
-                Collections.unmodifiableSortedMap(
-                        withKeys(
-                                retained(ofVolume, (target, _) -> isOwn(target)),
-                                target -> target.renamed(Projects::localName))));
         return new MappingBook(
-                retained(modes, (_, ofVolume) -> !ofVolume.isEmpty()),
+                ofOwnVolumes(book.modes(), this::seen),
                 ownHosts(book.fencedHosts()),
                 ofOwnHosts(book.freedLuns()),
                 ofOwnVolumes(book.snapshotViews()));
+    }
+
+    private Optional<SortedMap<MappingTarget, MappingBook.Entry>> seen(
+            SortedMap<MappingTarget, MappingBook.Entry> modes) {
+        var own =
+                withKeys(
+                        retained(modes, (target, _) -> isOwn(target)),
+                        target -> target.renamed(Projects::localName));
+        return own.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Collections.unmodifiableSortedMap(own));
     }
 
     /** The audit entries of the project's tokens. */
@@ -174,7 +189,7 @@ public final class ProjectView {
         Projects.Project record = state.projects().all().get(project);
         long since = record == null ? Long.MAX_VALUE : record.index();
         List<AuditEntry> audit =
-                state.administration().audit().stream()
+                state.administration().wholeAudit().stream()
                         .filter(entry -> entry.index() >= since && isOwn(entry.token()))
                         .toList();
         return new Administration(
@@ -204,26 +219,29 @@ public final class ProjectView {
     }
 
     private <V> SortedMap<VolumeId, V> ofOwnVolumes(SortedMap<VolumeId, V> map) {
-        return restricted(map, volumes.keySet());
+        return ofOwnVolumes(map, Optional::of);
+    }
+
+    private <V> SortedMap<VolumeId, V> ofOwnVolumes(
+            SortedMap<VolumeId, V> map, Function<V, Optional<V>> seen) {
+        return restricted(map, volumes.keySet(), seen);
     }
 
     private <V> SortedMap<String, V> ofOwnHosts(SortedMap<String, V> map) {
-        return restricted(map, hosts);
+        return restricted(map, hosts, Optional::of);
     }
 
-    /** Scans the smaller of the two, so that other projects' entries do not add to the cost. */
-    private static <K, V> SortedMap<K, V> restricted(SortedMap<K, V> map, Set<K> keys) {
-        if (map.size() <= keys.size()) {
-            return retained(map, (key, _) -> keys.contains(key));
-        }
-        SortedMap<K, V> kept = new TreeMap<>();
-        for (K key : keys) {
-            V value = map.get(key);
-            if (value != null) {
-                kept.put(key, value);
-            }
-        }
-        return Collections.unmodifiableSortedMap(kept);
+    /**
+     * An iteration scans the smaller of the two, so other projects' entries do not add to its cost.
+     */
+    private static <K, V> SortedMap<K, V> restricted(
+            SortedMap<K, V> map, Set<K> keys, Function<V, Optional<V>> seen) {
+        return new LazyMap<>(
+                map.size() <= keys.size() ? map.keySet() : keys,
+                key ->
+                        Optional.ofNullable(map.get(key))
+                                .filter(_ -> keys.contains(key))
+                                .flatMap(seen));
     }
 
     private <V> SortedMap<String, V> byLocalName(SortedMap<String, V> map) {

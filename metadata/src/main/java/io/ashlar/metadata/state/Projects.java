@@ -13,10 +13,15 @@ import java.util.SortedMap;
  *
  * @param all by name
  * @param hosts the project of each host that has one
+ * @param owners of the settings on the projects' objects
  */
-public record Projects(SortedMap<String, Project> all, SortedMap<String, String> hosts) {
+public record Projects(
+        SortedMap<String, Project> all, SortedMap<String, String> hosts, SettingOwners owners) {
     public static final Projects EMPTY =
-            new Projects(Collections.emptySortedMap(), Collections.emptySortedMap());
+            new Projects(
+                    Collections.emptySortedMap(),
+                    Collections.emptySortedMap(),
+                    SettingOwners.EMPTY);
 
     private static final char SEPARATOR = ':';
 
@@ -70,10 +75,14 @@ public record Projects(SortedMap<String, Project> all, SortedMap<String, String>
     }
 
     public Projects withAll(SortedMap<String, Project> others) {
-        return new Projects(SortedMaps.copyOf(others), hosts);
+        return new Projects(SortedMaps.copyOf(others), hosts, owners);
     }
 
     public Projects withHosts(SortedMap<String, String> others) {
-        return new Projects(all, SortedMaps.copyOf(others));
+        return new Projects(all, SortedMaps.copyOf(others), owners);
+    }
+
+    public Projects with(SettingOwners others) {
+        return new Projects(all, hosts, others);
     }
 }

@@ -32,6 +32,18 @@ public record QosLimits(long iops, long bytesPerSecond, long burstSeconds) {
         return iops == 0 && bytesPerSecond == 0;
     }
 
+    /** Whether these limits allow nothing that the others do not. */
+    public boolean isWithin(QosLimits others) {
+        return others.isNone()
+                || (isWithin(iops, others.iops)
+                        && isWithin(bytesPerSecond, others.bytesPerSecond)
+                        && burstSeconds <= others.burstSeconds);
+    }
+
+    private static boolean isWithin(long rate, long other) {
+        return other == 0 || (rate != 0 && rate <= other);
+    }
+
     /** The problem and its remedy if the limits are invalid; otherwise null. */
     public @Nullable String problem() {
         if (iops != 0 && (iops < IOPS_MIN || iops > IOPS_MAX)) {

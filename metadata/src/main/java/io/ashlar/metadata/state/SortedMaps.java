@@ -2,6 +2,7 @@ package io.ashlar.metadata.state;
 
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -17,16 +18,28 @@ public final class SortedMaps {
     private SortedMaps() {}
 
     public static <K, V> SortedMap<K, V> copyOf(SortedMap<K, V> map) {
-        return TreePMap.fromSortedMap(map);
+        return map instanceof LazyMap<K, V> ? map : TreePMap.fromSortedMap(map);
     }
 
     public static <K, V> SortedMap<K, V> with(SortedMap<K, V> map, K key, V value) {
-        return TreePMap.<K, V>fromSortedMap(map).plus(key, value);
+        return map instanceof LazyMap<K, V> lazy
+                ? lazy.with(key, Optional.of(value))
+                : TreePMap.<K, V>fromSortedMap(map).plus(key, value);
     }
 
     /** The same instance if the key is absent. */
     public static <K, V> SortedMap<K, V> without(SortedMap<K, V> map, K key) {
-        return map.containsKey(key) ? TreePMap.<K, V>fromSortedMap(map).minus(key) : map;
+        if (!map.containsKey(key)) {
+            return map;
+        }
+        return map instanceof LazyMap<K, V> lazy
+                ? lazy.with(key, Optional.empty())
+                : TreePMap.<K, V>fromSortedMap(map).minus(key);
+    }
+
+    /** A bound of the size that takes no scan, also in a project's view. */
+    public static int sizeAtMost(Map<?, ?> map) {
+        return map instanceof LazyMap<?, ?> lazy ? lazy.sizeAtMost() : map.size();
     }
 
     /** The same instance if the set already has, or lacks, the element. */

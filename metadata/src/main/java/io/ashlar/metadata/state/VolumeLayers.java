@@ -222,10 +222,8 @@ public record VolumeLayers(
     }
 
     public VolumeLayers without(SnapshotRecord snapshot) {
-        TreeMap<Long, SnapshotRecord> left = new TreeMap<>(snapshots);
-        left.remove(snapshot.layer());
         return new VolumeLayers(
-                newest, since, below, Collections.unmodifiableSortedMap(left), copyPoints);
+                newest, since, below, SortedMaps.without(snapshots, snapshot.layer()), copyPoints);
     }
 
     /** Freezes the newest layer as a copy point, and opens the next. */
@@ -263,8 +261,6 @@ public record VolumeLayers(
     }
 
     private SortedMap<Long, SnapshotRecord> with(SnapshotRecord snapshot) {
-        TreeMap<Long, SnapshotRecord> all = new TreeMap<>(snapshots);
-        all.put(snapshot.layer(), snapshot);
-        return Collections.unmodifiableSortedMap(all);
+        return SortedMaps.with(snapshots, snapshot.layer(), snapshot);
     }
 }

@@ -23,6 +23,8 @@ public final class VolumeTable extends ForwardingSortedMap<VolumeId, VolumeRecor
     /** The journal has at least this many of the last changes, and at most twice as many. */
     private static final int JOURNAL_KEPT = 1024;
 
+    private final TreePMap<VolumeId, VolumeRecord> entries;
+
     /** The last changes, newest first. */
     private final ConsPStack<Change> journal;
 
@@ -42,7 +44,7 @@ public final class VolumeTable extends ForwardingSortedMap<VolumeId, VolumeRecor
             TreePMap<VolumeId, VolumeRecord> entries,
             ConsPStack<Change> journal,
             @Nullable Indexes indexes) {
-        super(entries);
+        this.entries = entries;
         this.journal = journal;
         this.indexes = indexes;
     }
@@ -59,6 +61,15 @@ public final class VolumeTable extends ForwardingSortedMap<VolumeId, VolumeRecor
 
     private static ConsPStack<Change> newJournal() {
         return ConsPStack.singleton(new Change(null));
+    }
+
+    @Override
+    TreePMap<VolumeId, VolumeRecord> entries() {
+        return entries;
+    }
+
+    public void buildIndexes() {
+        var _ = indexes();
     }
 
     /** The volume of that name that is not in the trash or deleted. */

@@ -27,7 +27,7 @@ import java.util.Optional;
  * </pre>
  */
 public final class BackupCodec {
-    public static final int FILE_BYTES_MAX = 1 << 30;
+    public static final int FILE_BYTES_MAX = Frame.BYTES_MAX;
 
     private static final int BODY_BYTES_MAX = FILE_BYTES_MAX - Frame.HEADER_BYTES;
     private static final Frame BACKUP =

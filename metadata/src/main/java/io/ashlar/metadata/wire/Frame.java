@@ -1,12 +1,12 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.Check;
-import io.ashlar.common.Crc32c;
 import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.zip.CRC32C;
 
 /**
  * The frame around each of the module's formats. Its layout is the same in every version, so that
@@ -32,6 +32,9 @@ public record Frame(int magic, String name, int oldest, int version, int bodyByt
     private static final int LENGTH = 8;
     private static final int CRC = 12;
     static final int HEADER_BYTES = 16;
+
+    /** The largest frame that fits in an array, for formats whose size the rules limit. */
+    static final int BYTES_MAX = Integer.MAX_VALUE - 64;
 
     /** The magic of four ASCII letters. */
     static int magic(String letters) {
@@ -131,9 +134,9 @@ public record Frame(int magic, String name, int oldest, int version, int bodyByt
     }
 
     private static int crc(ByteBuf buffer, int start, int length) {
-        byte[] bytes = new byte[CRC + length];
-        buffer.getBytes(start, bytes, 0, CRC);
-        buffer.getBytes(start + HEADER_BYTES, bytes, CRC, length);
-        return Crc32c.of(bytes, 0, bytes.length);
+        var crc = new CRC32C();
+        crc.update(buffer.nioBuffer(start, CRC));
+        crc.update(buffer.nioBuffer(start + HEADER_BYTES, length));
+        return (int) crc.getValue();
     }
 }

@@ -51,6 +51,7 @@ public final class ProtoStateCodec {
         message.addAllVolumeExtras(ProtoVolumeCodec.extras(state));
         ProtoMappingCodec.write(message, state.mappingBook());
         ProtoProjectCodec.write(message, state.projects());
+        ProtoProjectCodec.write(message, state.administration());
         ProtoBackupCodec.write(message, state.backups());
         ProtoMirrorCodec.write(message, state.mirrors());
         return message.build();
@@ -70,6 +71,7 @@ public final class ProtoStateCodec {
                                 .with(new EventLog(ProtoEventCodec.read(message.getEventsList()))));
         state = state.withMappingBook(ProtoMappingCodec.read(message));
         state = state.withProjects(ProtoProjectCodec.read(message));
+        state = state.withAdministration(ProtoProjectCodec.read(message, state.administration()));
         state = state.withBackups(ProtoBackupCodec.read(message, state));
         state = state.withMirrors(ProtoMirrorCodec.read(message, state));
         for (Proto.PoolChanges changes : message.getPoolChangesList()) {

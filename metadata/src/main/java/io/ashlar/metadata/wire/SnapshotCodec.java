@@ -9,6 +9,8 @@ import io.ashlar.metadata.wire.SessionImage.Session;
 import io.ashlar.metadata.wire.frozen.ControlStateCodec;
 import io.ashlar.metadata.wire.frozen.OutcomeCodec;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.util.Collections;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -30,9 +32,6 @@ public final class SnapshotCodec {
     /** Results kept per session, which also limits a client's commands in flight. */
     public static final int RESULTS_MAX = 256;
 
-    /** Bytes of one snapshot, frame included. */
-    public static final int SNAPSHOT_BYTES_MAX = 256 * 1024 * 1024;
-
     /** The first one that was released. */
     private static final int OLDEST = 18;
 
@@ -51,7 +50,7 @@ public final class SnapshotCodec {
                     "metadata snapshot",
                     OLDEST,
                     VERSION,
-                    SNAPSHOT_BYTES_MAX - Frame.HEADER_BYTES);
+                    Frame.BYTES_MAX - Frame.HEADER_BYTES);
     private static final int SESSION_BYTES_MIN = 36;
     private static final int RESULT_BYTES_MIN = 19;
 
@@ -69,6 +68,24 @@ public final class SnapshotCodec {
                     ControlStateCodec.write(body, snapshot.state());
                     writeSessions(body, snapshot.sessions());
                 });
+    }
+
+    /**
+     * Encodes a snapshot that is to replace the log, and decodes it again.
+     *
+     * @throws WireFormatException if it cannot be encoded, or does not decode to the same state
+     */
+    public static byte[] encodeVerified(Snapshot snapshot) {
+        ByteBuf out = Unpooled.buffer(4096);
+        try {
+            write(out, snapshot);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new WireFormatException("it cannot be encoded: " + e.getMessage());
+        }
+        if (!read(out.duplicate()).state().equals(snapshot.state())) {
+            throw new WireFormatException("it decodes to another state");
+        }
+        return ByteBufUtil.getBytes(out);
     }
 
     /**

@@ -166,6 +166,11 @@ public final class Fixture {
         return state;
     }
 
+    /** Continues from another state. */
+    public void replace(ControlState other) {
+        state = other;
+    }
+
     public long index() {
         return index;
     }

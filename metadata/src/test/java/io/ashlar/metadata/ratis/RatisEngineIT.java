@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class RatisEngineIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final int SNAPSHOT_ENTRIES = 200;
 
     /** None that connections come from: other tests make some meanwhile. */
     private static final String IP = "127.71.0.1";
@@ -85,6 +87,47 @@ class RatisEngineIT {
     }
 
     @Test
+    void theLogIsKeptWhileTheStateCannotBeSaved() {
+        machine.isUnsavable = true;
+        try (RatisEngine engine = start(true)) {
+            awaitLeader(engine);
+            propose(engine, SNAPSHOT_ENTRIES + 10);
+            assertThat(engine.status().snapshotIndex()).isEqualTo(-1);
+            assertThat(machine.saves).as("attempts").hasValue(1);
+        }
+        machine.text = "";
+        try (RatisEngine engine = start(false)) {
+            awaitLeader(engine);
+            engine.readBarrier(TIMEOUT).join();
+            assertThat(machine.text).hasSize(SNAPSHOT_ENTRIES + 10);
+            machine.isUnsavable = false;
+            propose(engine, RatisStateMachine.SAVE_RETRY_ENTRIES + 1);
+            await().atMost(20, TimeUnit.SECONDS).until(() -> engine.status().snapshotIndex() > 0);
+        }
+        assertThat(halts).isEmpty();
+    }
+
+    private static void propose(RatisEngine engine, int entries) {
+        for (int i = 0; i < entries; i++) {
+            engine.propose(bytes("a"), TIMEOUT).join();
+        }
+    }
+
+    @Test
+    void aViewMayBeLargerThanOtherMessages() throws IOException {
+        machine.text = "v".repeat(40 << 20);
+        try (RatisEngine engine = start(true)) {
+            awaitLeader(engine);
+
+            assertThat(
+                            new RemoteLog(config(true))
+                                    .viewOf(new Voter(new NodeId(1), IP + ":" + port))
+                                    .length)
+                    .isEqualTo(40 << 20);
+        }
+    }
+
+    @Test
     void aLogThatIsGoneIsNotFormattedAgain() throws IOException {
         start(true).close();
         try (Stream<Path> files = Files.walk(directory.resolve("raft"))) {
@@ -118,19 +161,21 @@ class RatisEngineIT {
     }
 
     private RatisEngine start(boolean bootstrap) {
-        EngineConfig config =
-                new EngineConfig(
-                        new NodeId(1),
-                        IP + ":" + port,
-                        cluster,
-                        directory,
-                        List.of(new Voter(new NodeId(1), IP + ":" + port)),
-                        bootstrap,
-                        new UUID(1, 1),
-                        new EngineConfig.Timing(
-                                Duration.ofMillis(300), Duration.ofMillis(600), 1000, 100),
-                        halts::add);
-        return RatisEngine.start(config, machine);
+        return RatisEngine.start(config(bootstrap), machine);
+    }
+
+    private EngineConfig config(boolean bootstrap) {
+        return new EngineConfig(
+                new NodeId(1),
+                IP + ":" + port,
+                cluster,
+                directory,
+                List.of(new Voter(new NodeId(1), IP + ":" + port)),
+                bootstrap,
+                new UUID(1, 1),
+                new EngineConfig.Timing(
+                        Duration.ofMillis(300), Duration.ofMillis(600), SNAPSHOT_ENTRIES, 100),
+                halts::add);
     }
 
     private static void awaitLeader(RatisEngine engine) {
@@ -154,7 +199,9 @@ class RatisEngineIT {
 
     /** Appends texts; refuses "poison" at the door, and fails on "bomb". */
     static final class TextMachine implements ReplicatedStateMachine {
+        private final AtomicInteger saves = new AtomicInteger();
         private volatile String text = "";
+        private volatile boolean isUnsavable;
 
         @Override
         public void check(ByteBuffer entry) {
@@ -174,6 +221,15 @@ class RatisEngineIT {
 
         @Override
         public byte[] save() {
+            saves.incrementAndGet();
+            if (isUnsavable) {
+                throw new WireFormatException("unsavable");
+            }
+            return bytes(text);
+        }
+
+        @Override
+        public byte[] view() {
             return bytes(text);
         }
 

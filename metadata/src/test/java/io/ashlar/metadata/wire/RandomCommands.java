@@ -22,7 +22,11 @@ import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.MappingMode;
 import io.ashlar.metadata.state.MappingTarget;
 import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorAttributes;
+import io.ashlar.metadata.state.MirrorIncoming;
+import io.ashlar.metadata.state.MirrorObservations;
 import io.ashlar.metadata.state.MirrorPoint;
+import io.ashlar.metadata.state.MirrorSnapshot;
 import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.metadata.state.ProjectView;
 import io.ashlar.metadata.state.Projects;
@@ -151,13 +155,7 @@ public final class RandomCommands {
                     new Command.ShrinkVolume(
                             id, epoch, volume.bytes(), size(), chance(2) ? "" : snapshotName(), 5);
             case 9 -> new Command.LabelVolume(id, labels(), new TreeSet<>(labels().keySet()));
-            case 10, 11 ->
-                    new Command.LimitVolume(
-                            id,
-                            new QosLimits(
-                                    100L * random.nextInt(4),
-                                    MIB * random.nextInt(3),
-                                    random.nextInt(3)));
+            case 10, 11 -> new Command.LimitVolume(id, limits());
             case 12 -> new Command.ChangeReservations(id, epoch, ReservationSamples.change(random));
             case 13 ->
                     chance(2)
@@ -404,16 +402,12 @@ public final class RandomCommands {
                 Optional.ofNullable(pick(mirror.points(), null)).map(MirrorPoint::id);
         SortedMap<VolumeId, Long> sizes = new TreeMap<>();
         mirror.volumes().keySet().forEach(id -> sizes.put(id, size()));
-        return switch (random.nextInt(20)) {
+        return switch (random.nextInt(30)) {
             case 0 -> new MirrorChange.SetVolumes(one);
             case 1 -> new MirrorChange.AddCopy(id(), plainVolume());
             case 2, 3, 4 -> new MirrorChange.TakePoint(id(), 5);
             case 5 -> new MirrorChange.Acknowledge(point);
-            case 6, 7, 8 ->
-                    new MirrorChange.Begin(
-                            new Mirror.Transfer(STREAM, id(), 5, point, Mirror.Cursor.START),
-                            sizes,
-                            chance(2) ? new TreeSet<>(sizes.keySet()) : new TreeSet<>());
+            case 6, 7, 8 -> begin(point, sizes);
             case 9 -> new MirrorChange.Progress(STREAM, Mirror.Cursor.START, 5);
             case 10, 11 -> new MirrorChange.Finish(STREAM, 5);
             case 12 -> new MirrorChange.Demote(id(), 5);
@@ -423,8 +417,58 @@ public final class RandomCommands {
             case 16 -> new MirrorChange.Rehearse("-r" + random.nextInt(2));
             case 17 -> new MirrorChange.Note(new Mirror.Problems(false, text(300), ""));
             case 18 -> new MirrorChange.Verify(Mirror.Verification.NONE);
-            default -> new MirrorChange.Delete(mirror.role());
+            case 19 -> new MirrorChange.Delete(mirror.role());
+            case 20, 21, 22, 23 ->
+                    new MirrorChange.BeginWith(begin(point, sizes), incoming(sizes.keySet()));
+            case 24 ->
+                    chance(2)
+                            ? new MirrorChange.Stall(STREAM)
+                            : new MirrorChange.Supersede(point.orElse(STREAM));
+            case 25 ->
+                    new MirrorChange.Observe(
+                            new MirrorObservations(
+                                    5,
+                                    new TreeSet<>(sizes.keySet()),
+                                    new TreeSet<>(one.keySet()),
+                                    new TreeMap<>(),
+                                    text(300),
+                                    ""));
+            case 26 -> new MirrorChange.SetSnapshots(!chance(3));
+            case 27 -> {
+                VolumeRecord volume = state.volumes().get(pick(sizes.keySet(), one.firstKey()));
+                yield new MirrorChange.AlignSnapshots(
+                        volume.id(),
+                        new TreeMap<>(Map.of(layer(volume), mirrorSnapshot())),
+                        new TreeSet<>(List.of(layer(volume))));
+            }
+            case 28 -> new MirrorChange.SetPool("p");
+            default -> new MirrorChange.Accept();
         };
+    }
+
+    private MirrorChange.Begin begin(Optional<UUID> base, SortedMap<VolumeId, Long> sizes) {
+        return new MirrorChange.Begin(
+                new Mirror.Transfer(STREAM, id(), 5, base, Mirror.Cursor.START),
+                sizes,
+                chance(2) ? new TreeSet<>(sizes.keySet()) : new TreeSet<>());
+    }
+
+    private MirrorIncoming incoming(Collection<VolumeId> volumes) {
+        SortedMap<VolumeId, MirrorAttributes> attributes = new TreeMap<>();
+        volumes.forEach(
+                id -> attributes.put(id, new MirrorAttributes(name("v", 12), labels(), limits())));
+        return new MirrorIncoming(
+                attributes,
+                chance(3) ? Optional.of(mirrorSnapshot()) : Optional.empty(),
+                new TreeMap<>());
+    }
+
+    private MirrorSnapshot mirrorSnapshot() {
+        return new MirrorSnapshot(id(), snapshotName(), 5, chance(3), labels());
+    }
+
+    private QosLimits limits() {
+        return new QosLimits(100L * random.nextInt(4), MIB * random.nextInt(3), random.nextInt(3));
     }
 
     private AdminRequest request() {

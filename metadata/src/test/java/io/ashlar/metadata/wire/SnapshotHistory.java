@@ -26,10 +26,12 @@ import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Fixture;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.state.AuditEntry;
 import io.ashlar.metadata.state.ClusterEvent;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.DoneRequest;
 import io.ashlar.metadata.state.EventLog;
 import io.ashlar.metadata.state.HealthMute;
 import io.ashlar.metadata.state.Hold;
@@ -44,6 +46,7 @@ import io.ashlar.metadata.state.QosLimits;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.Role;
 import io.ashlar.metadata.state.ScrubMark;
+import io.ashlar.metadata.state.SettingOwners;
 import io.ashlar.metadata.state.SnapshotSchedule;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits;
@@ -468,6 +471,7 @@ final class SnapshotHistory {
     private static Snapshot withFormatVersion3(Snapshot snapshot) {
         ControlState state = snapshot.state();
         state = state.withVersions(state.versions().withActive(3));
+        state = withProjectOwnership(state);
         state =
                 state.withMirrors(
                         MirrorSamples.bookWithExtras(state.mirrors().byVolume().firstKey()));
@@ -480,6 +484,27 @@ final class SnapshotHistory {
                                         .toArray(Command[]::new))
                         .state();
         return new Snapshot(state, snapshot.sessions());
+    }
+
+    private static ControlState withProjectOwnership(ControlState state) {
+        VolumeId volume = state.volumes().lastKey();
+        SettingOwners owners =
+                SettingOwners.EMPTY
+                        .withQosCeiling(volume, new QosLimits(1000, 1 << 20, 5))
+                        .withProjectProtection(volume, 2, true)
+                        .withProjectFence("fenced", true)
+                        .withAdminSchedule("acme:hourly", true)
+                        .withAdminJob(3, true);
+        var entry =
+                new AuditEntry(
+                        4, 5, new NodeId(1), "192.0.2.1", "root", "POST /v1/hosts", "{}", "ci");
+        return state.withProjects(state.projects().with(owners))
+                .withAdministration(
+                        state.administration()
+                                .with(
+                                        "three",
+                                        new DoneRequest(6, 7, List.of(8L), 201, "{}", "acme"))
+                                .withDisplacedAudit(List.of(entry)));
     }
 
     /** Format version 2, and a value in each field of the message {@code State}. */

@@ -4,6 +4,7 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.ControlStateMachine;
 import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.command.Shares;
 import io.ashlar.metadata.state.ControlState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -97,9 +98,11 @@ public final class ControlAccess {
         Optional<ChangeRequest> change = ChangeRequest.current();
         change.ifPresent(request -> request.authorize(client.state(), command));
         if (change.isPresent() && change.get().isDryRun()) {
+            checkLimits(command);
             return applied(change.get().applyDryRun(client.state(), conditions().apply(command)));
         }
         change.ifPresent(ChangeRequest::checkTime);
+        checkLimits(command);
         Command confined = conditions().apply(command);
         Outcome.Applied applied = send(change.map(c -> c.with(confined)).orElse(confined));
         change.ifPresent(ChangeRequest::onStep);
@@ -108,10 +111,28 @@ public final class ControlAccess {
 
     /** Throws the {@link ApiException} that {@link #submit} would, and changes nothing. */
     public void check(Command command) {
+        checkLimits(command);
         ControlState state = unfiltered();
         applied(
                 ControlStateMachine.apply(state, state.index() + 1, conditions().apply(command))
                         .outcome());
+    }
+
+    /**
+     * Refuses a command that would exceed a limit which the state machine checks only from format
+     * version 3 on. {@link #submit} calls it.
+     */
+    public void checkLimits(Command command) {
+        Command confined = conditions().apply(command);
+        Command step =
+                ChangeRequest.current()
+                        .filter(change -> !change.isDryRun())
+                        .map(change -> change.with(confined))
+                        .orElse(confined);
+        Shares.refusalBeforeFinalize(unfiltered(), step)
+                .ifPresent(rejected -> {
+                    throw ApiException.of(rejected);
+                });
     }
 
     /** Like {@link #submit}, but not as a step of the current request. */

@@ -36,6 +36,9 @@ public enum HealthCode {
     DEVICE_NEARLY_FULL(WARNING, "Writes will fail when it is full."),
     SCRUB_OVERDUE(WARNING, "Damaged replicas may go unnoticed until no intact one is left."),
     METADATA_DISK_LOW(WARNING, "The node stops if it cannot write its Raft log."),
+    METADATA_SNAPSHOT_FAILED(
+            CRITICAL,
+            "Its Raft log grows, starts take longer, and its backups of the control state may be unusable."),
     BACKUP_FAILED(WARNING, "A recovery from this disk would start from an older control state."),
     VOLUME_HELD(CRITICAL, "Hosts do not see the volume."),
     RECOVERY_OPEN(

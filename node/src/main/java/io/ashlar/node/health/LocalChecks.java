@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Conditions that only the node itself can see. It reports them to the nodes that ask. */
@@ -103,6 +104,19 @@ public record LocalChecks(NodeId node) {
                         "node %s cannot back up the control state in %s"
                                 .formatted(node.value(), String.join(", ", problems)),
                         "free some space there, or correct the directory's owner and mode"));
+    }
+
+    /**
+     * @param problem why the last snapshot of the control state was discarded
+     */
+    public List<Condition> stateSnapshots(Optional<String> problem) {
+        return raiseIf(
+                problem.isPresent(),
+                HealthCode.METADATA_SNAPSHOT_FAILED.about(
+                        subject(),
+                        "node %s cannot take a snapshot of the control state that it could load again: %s"
+                                .formatted(node.value(), problem.orElse("")),
+                        "report this as a bug, with 'ashlar support-bundle'; until it is fixed, keep free space in the metadata directories"));
     }
 
     /**

@@ -229,6 +229,8 @@ public final class NodeAssembly implements AutoCloseable {
                                         devices::all)
                                 .start());
         health.add(() -> new LocalChecks(configuration.node()).backups(backups.problems()));
+        health.add(() ->
+                new LocalChecks(configuration.node()).stateSnapshots(server.snapshotProblem()));
         security.ifPresent(part -> part.start(metadata));
 
         Shards loops = opened("loops", Shards.create(configuration.eventLoops(), "ashlar"));

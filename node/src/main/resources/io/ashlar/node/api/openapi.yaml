@@ -178,14 +178,15 @@ paths:
         The audit log: who changed what, and when. Returns the newest entries, in chronological
         order.
       description: >-
-        The cluster keeps 4096 entries. Each node's log has that node's older entries, and refused
+        The cluster keeps the newest 4096 entries, and up to 2048 older ones that a project's
+        requests have pushed out. Each node's log has that node's older entries, and refused
         requests. `token` names the caller's token, `user` is what it claimed in its `Ashlar-User`
         header, and `address` is the source of the request, or `cluster` for a volume that expired
         from the trash.
       x-ashlar-role: viewer
       x-ashlar-projects: true
       x-ashlar-verbs: [audit]
-      parameters: [{name: limit, in: query, description: Maximum number of entries; 100 if absent, schema: {type: integer, minimum: 1, maximum: 4096}}]
+      parameters: [{name: limit, in: query, description: Maximum number of entries; 100 if absent, schema: {type: integer, minimum: 1, maximum: 6144}}]
       responses:
         '200': {description: Entries, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Audit'}}}}}
         default: {$ref: '#/components/responses/Failure'}

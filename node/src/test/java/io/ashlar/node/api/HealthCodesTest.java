@@ -204,6 +204,11 @@ class HealthCodesTest extends ApiFixture {
                         "node/4",
                         () -> metadata.apply(new Command.RegisterNode(Fixtures.node(4, 104))));
             }
+            case METADATA_SNAPSHOT_FAILED ->
+                    local(
+                            "node/1",
+                            () -> LOCAL.stateSnapshots(Optional.of("it decodes to another state")),
+                            () -> LOCAL.stateSnapshots(Optional.empty()));
             case BACKUP_FAILED ->
                     local(
                             "node/1",

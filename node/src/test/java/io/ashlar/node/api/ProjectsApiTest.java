@@ -41,10 +41,9 @@ class ProjectsApiTest extends ProjectFixture {
                     """
                     {'volumes':1}     | POST  | /v1/volumes | {'name':'x','size':'4KiB'}
                     {'bytes':1048576} | POST  | /v1/volumes | {'name':'x','size':'4KiB'}
-                    {'bytes':1048576} | PATCH | /v1/volumes/db | {'size':'2MiB'}
+                    {'bytes':1048576} | PATCH | /v1/volumes/db | {'size':'3MiB'}
                     {'volumes':1}     | POST  | /v1/volumes/db/snapshots/large/clone | {'name':'x'}
                     {'bytes':2097152} | POST  | /v1/volumes/db/snapshots/large/clone | {'name':'x'}
-                    {'bytes':1048576} | POST  | /v1/volumes/db/snapshots/large/rollback | {}
                     {'snapshots':2}   | POST  | /v1/volumes/db/snapshots/small/rollback | {}
                     {'snapshots':2}   | POST  | /v1/snapshots | {'volumes':['db'],'name':'x'}
                     {'volumes':1}     | POST  | /v1/trash/old/restore | {}
@@ -71,6 +70,14 @@ class ProjectsApiTest extends ProjectFixture {
         assertThat(fixture.metadata.state().volumes()).isEqualTo(volumes);
         setQuotas("{}");
         ok(token, method, path, body);
+    }
+
+    /** From format version 3 on, the larger snapshot has been counted all along. */
+    @Test
+    void atFormatVersion2GrowingBackToASnapshotsSizeStopsAtTheQuota() throws Exception {
+        fixture.metadata.activate(2);
+        everyWayToGrowStopsAtTheQuota(
+                "{'bytes':1048576}", "POST", "/v1/volumes/db/snapshots/large/rollback", "{}");
     }
 
     @Test

@@ -5,7 +5,6 @@ import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.state.Access;
 import io.ashlar.metadata.state.ApiToken;
-import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Role;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -65,16 +64,16 @@ public final class AccessCodec {
 
     static Access read(ByteBuf in) {
         TreeMap<String, ApiToken> tokens = new TreeMap<>();
-        for (int i = Wire.readCount(in, Access.TOKENS_MAX, TOKEN_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, TOKEN_BYTES_MIN); i > 0; i--) {
             ApiToken token = readToken(in);
             ControlStateCodec.putNew(tokens, token.name(), token);
         }
         TreeMap<NodeId, String> nodeKeys = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.NODES_MAX, NODE_KEY_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, NODE_KEY_BYTES_MIN); i > 0; i--) {
             ControlStateCodec.putNew(nodeKeys, Fields.readNode(in), Fields.readText(in));
         }
         List<String> revoked = new ArrayList<>();
-        for (int i = Wire.readCount(in, Access.REVOKED_KEYS_MAX, TEXT_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, TEXT_BYTES_MIN); i > 0; i--) {
             revoked.add(Fields.readText(in));
         }
         return new Access(tokens, nodeKeys, revoked);

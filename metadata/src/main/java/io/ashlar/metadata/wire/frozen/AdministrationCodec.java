@@ -29,9 +29,6 @@ final class AdministrationCodec {
     /** The UTF-8 size of the longest response. */
     private static final int ANSWER_BYTES_MAX = 3 * Limits.ANSWER_MAX;
 
-    /** Commands of one request; above what any needs. */
-    private static final int VALUES_MAX = 1024;
-
     private AdministrationCodec() {}
 
     static void writeRequest(ByteBuf out, AdminRequest request) {
@@ -105,7 +102,7 @@ final class AdministrationCodec {
     }
 
     static Administration read(ByteBuf in, boolean hasTokens) {
-        int entries = Wire.readCount(in, Limits.AUDIT_ENTRIES_MAX, ENTRY_BYTES_MIN);
+        int entries = Fields.readStateCount(in, ENTRY_BYTES_MIN);
         List<AuditEntry> audit = new ArrayList<>(entries);
         for (int i = 0; i < entries; i++) {
             audit.add(
@@ -120,11 +117,11 @@ final class AdministrationCodec {
                             hasTokens ? Fields.readText(in) : ""));
         }
         TreeMap<String, DoneRequest> requests = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.KEYED_REQUESTS_MAX, REQUEST_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, REQUEST_BYTES_MIN); i > 0; i--) {
             String key = Fields.readText(in);
             long index = Wire.readLong(in);
             long digest = Wire.readLong(in);
-            int count = Wire.readCount(in, VALUES_MAX, Long.BYTES);
+            int count = Fields.readStateCount(in, Long.BYTES);
             List<Long> values = new ArrayList<>(count);
             for (int j = 0; j < count; j++) {
                 values.add(Wire.readLong(in));

@@ -18,7 +18,6 @@ import io.ashlar.metadata.state.HostGroup;
 import io.ashlar.metadata.state.HostRecord;
 import io.ashlar.metadata.state.ImportBook;
 import io.ashlar.metadata.state.JobBoard;
-import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.metadata.state.Member;
@@ -169,27 +168,27 @@ public final class ControlStateCodec {
             throw new WireFormatException("index " + index + ", next volume " + nextVolumeId);
         }
         TreeMap<NodeId, NodeRecord> nodes = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.NODES_MAX, NODE_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, NODE_BYTES_MIN); i > 0; i--) {
             NodeRecord node = Fields.readNodeRecord(in);
             putNew(nodes, node.id(), node);
         }
         TreeMap<Integer, Pool> pools = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.POOLS_MAX, PoolCodec.BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, PoolCodec.BYTES_MIN); i > 0; i--) {
             Pool pool = PoolCodec.read(in);
             putNew(pools, pool.id(), pool);
         }
         TreeMap<PgId, PgConfig> groups = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.GROUPS_MAX, GROUP_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, GROUP_BYTES_MIN); i > 0; i--) {
             PgConfig group = readGroup(in);
             putNew(groups, group.id(), group);
         }
         TreeMap<VolumeId, VolumeRecord> volumes = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, VOLUME_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
             VolumeRecord volume = readVolume(in);
             putNew(volumes, volume.id(), volume);
         }
         TreeMap<String, HostRecord> hosts = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.HOSTS_MAX, HOST_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, HOST_BYTES_MIN); i > 0; i--) {
             String host = Fields.readText(in);
             putNew(hosts, host, new HostRecord(host, Fields.readChap(in), Optional.empty()));
         }
@@ -261,7 +260,7 @@ public final class ControlStateCodec {
     }
 
     private static void readReservations(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, RESERVATIONS_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, RESERVATIONS_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             VolumeRecord volume = volumes.get(id);
             if (volume == null || !volume.reservations().equals(ReservationTable.EMPTY)) {
@@ -274,10 +273,10 @@ public final class ControlStateCodec {
     /** The hosts' own mappings; those of groups are read with the groups. */
     private static TreeMap<String, SortedMap<Integer, Mapping>> readMappings(ByteBuf in) {
         TreeMap<String, SortedMap<Integer, Mapping>> mappings = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.HOSTS_MAX, 4 + MAPPING_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, 4 + MAPPING_BYTES_MIN); i > 0; i--) {
             TreeMap<Integer, Mapping> ofHost = new TreeMap<>();
             String host = "";
-            int count = Wire.readCount(in, Limits.MAPPINGS_PER_HOST_MAX, MAPPING_BYTES_MIN);
+            int count = Fields.readStateCount(in, MAPPING_BYTES_MIN);
             for (int j = 0; j < count; j++) {
                 Mapping mapping = Fields.readMapping(in);
                 if (j > 0 && !mapping.host().equals(host)) {
@@ -311,7 +310,7 @@ public final class ControlStateCodec {
         long primaryEpoch = Wire.readLong(in);
         NodeId primary = Fields.readNode(in);
         TreeMap<NodeId, Member> members = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.MEMBERS_MAX, MEMBER_BYTES); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, MEMBER_BYTES); i > 0; i--) {
             Member member = Fields.readMember(in);
             putNew(members, member.node(), member);
         }

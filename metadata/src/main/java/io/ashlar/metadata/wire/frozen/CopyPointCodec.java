@@ -6,7 +6,6 @@ import io.ashlar.common.WireFormatException;
 import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.CopyPointRecord;
-import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.SnapshotRecord;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.netty.buffer.ByteBuf;
@@ -65,14 +64,14 @@ final class CopyPointCodec {
 
     /** Adds the copy points to {@code volumes}. */
     static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, VOLUME_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             VolumeRecord volume = volumes.get(id);
             if (volume == null) {
                 throw new WireFormatException("copy points of " + id + ", which is not there");
             }
             TreeMap<Long, CopyPointRecord> points = new TreeMap<>();
-            int count = Wire.readCount(in, Limits.COPY_POINTS_PER_VOLUME_MAX, POINT_BYTES_MIN);
+            int count = Fields.readStateCount(in, POINT_BYTES_MIN);
             for (int j = 0; j < count; j++) {
                 SnapshotRecord contents = LayersCodec.readSnapshot(in);
                 CopyPointRecord point =

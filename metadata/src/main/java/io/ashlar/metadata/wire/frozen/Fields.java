@@ -52,6 +52,15 @@ public final class Fields {
         return Wire.readString(in, TEXT_BYTES_MAX);
     }
 
+    /**
+     * The size of a collection of the control state. Only the remaining bytes limit it: a node must
+     * load any state that it could save, also one that older rules or a recovery have let grow past
+     * a limit.
+     */
+    static int readStateCount(ByteBuf in, int elementBytesMin) {
+        return Wire.readCount(in, Integer.MAX_VALUE, elementBytesMin);
+    }
+
     public static void writeNode(ByteBuf out, NodeId node) {
         out.writeShort(node.value());
     }

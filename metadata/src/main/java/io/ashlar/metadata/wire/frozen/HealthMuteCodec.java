@@ -2,7 +2,6 @@ package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.Wire;
 import io.ashlar.metadata.state.HealthMute;
-import io.ashlar.metadata.state.Limits;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +36,7 @@ final class HealthMuteCodec {
 
     static List<HealthMute> readAll(ByteBuf in) {
         List<HealthMute> mutes = new ArrayList<>();
-        for (int i = Wire.readCount(in, Limits.HEALTH_MUTES_MAX, MUTE_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, MUTE_BYTES_MIN); i > 0; i--) {
             mutes.add(read(in));
         }
         return mutes;

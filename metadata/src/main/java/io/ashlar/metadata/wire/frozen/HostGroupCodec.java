@@ -69,7 +69,7 @@ final class HostGroupCodec {
             SortedMap<String, SortedMap<Integer, Mapping>> mappings) {
         TreeMap<String, HostGroup> groups = new TreeMap<>();
         long all = mappings.values().stream().mapToLong(SortedMap::size).sum();
-        for (int i = Wire.readCount(in, Limits.HOST_GROUPS_MAX, GROUP_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, GROUP_BYTES_MIN); i > 0; i--) {
             HostGroup group = readGroup(in, hosts);
             if (groups.put(group.name(), group) != null) {
                 throw new WireFormatException("host group " + group.name() + " is there twice");
@@ -87,7 +87,7 @@ final class HostGroupCodec {
     private static HostGroup readGroup(ByteBuf in, Set<String> hosts) {
         String name = Fields.readText(in);
         TreeSet<String> members = new TreeSet<>();
-        int count = Wire.readCount(in, Limits.HOSTS_PER_HOST_GROUP_MAX, HOST_BYTES_MIN);
+        int count = Fields.readStateCount(in, HOST_BYTES_MIN);
         for (int i = 0; i < count; i++) {
             String host = Fields.readText(in);
             if (!hosts.contains(host) || !members.add(host)) {
@@ -96,7 +96,7 @@ final class HostGroupCodec {
             }
         }
         TreeMap<Integer, VolumeId> volumes = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.MAPPINGS_PER_HOST_MAX, VOLUME_BYTES); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, VOLUME_BYTES); i > 0; i--) {
             int lun = Wire.readInt(in);
             if (volumes.put(lun, Fields.readVolume(in)) != null) {
                 throw new WireFormatException("host group " + name + " has LUN " + lun + " twice");

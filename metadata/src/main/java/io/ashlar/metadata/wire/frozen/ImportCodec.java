@@ -5,7 +5,6 @@ import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.state.ImportBook;
 import io.ashlar.metadata.state.ImportRecord;
-import io.ashlar.metadata.state.Limits;
 import io.netty.buffer.ByteBuf;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -46,7 +45,7 @@ final class ImportCodec {
 
     static ImportBook read(ByteBuf in) {
         TreeMap<VolumeId, ImportRecord> running = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, RUNNING_BYTES); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, RUNNING_BYTES); i > 0; i--) {
             VolumeId volume = Fields.readVolume(in);
             ImportRecord record =
                     new ImportRecord(
@@ -59,10 +58,10 @@ final class ImportCodec {
             }
         }
         TreeMap<VolumeId, SortedMap<Long, UUID>> origins = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, VOLUME_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
             VolumeId volume = Fields.readVolume(in);
             TreeMap<Long, UUID> of = new TreeMap<>();
-            int count = Wire.readCount(in, Limits.SNAPSHOTS_PER_VOLUME_MAX, ORIGIN_BYTES);
+            int count = Fields.readStateCount(in, ORIGIN_BYTES);
             for (int j = 0; j < count; j++) {
                 of.put(Wire.readLong(in), Wire.readUuid(in));
             }

@@ -152,8 +152,8 @@ final class JobCodec {
     static JobBoard readBoard(ByteBuf in) {
         long nextId = Wire.readLong(in);
         TreeMap<Long, JobRecord> jobs = new TreeMap<>();
-        int jobsMax = Limits.JOBS_OPEN_MAX + Limits.JOBS_ENDED_MAX;
-        for (int i = Wire.readCount(in, jobsMax, JOB_BYTES_MIN); i > 0; i--) {
+
+        for (int i = Fields.readStateCount(in, JOB_BYTES_MIN); i > 0; i--) {
             JobRecord job = readJob(in);
             if (job.id() < 1 || job.id() >= nextId || jobs.put(job.id(), job) != null) {
                 throw new WireFormatException("job " + job.id() + ", next " + nextId);
@@ -191,7 +191,7 @@ final class JobCodec {
         long done = Wire.readLong(in);
         long total = Wire.readLong(in);
         List<Map.Entry<Integer, byte[]>> pools = new ArrayList<>();
-        for (int i = Wire.readCount(in, Limits.POOLS_MAX, POOL_BITS_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, POOL_BITS_BYTES_MIN); i > 0; i--) {
             int pool = Wire.readInt(in);
             byte[] bits = new byte[Wire.readCount(in, Limits.GROUPS_PER_POOL_MAX / 8, 1)];
             in.readBytes(bits);

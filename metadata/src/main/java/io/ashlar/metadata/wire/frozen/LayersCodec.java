@@ -71,8 +71,8 @@ final class LayersCodec {
 
     /** Adds the layers to {@code volumes}. */
     static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
-        int left = Limits.SNAPSHOTS_MAX;
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, VOLUME_BYTES_MIN); i > 0; i--) {
+
+        for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             VolumeRecord volume = volumes.get(id);
             if (volume == null) {
@@ -80,8 +80,8 @@ final class LayersCodec {
             }
             long since = Wire.readLong(in);
             List<LayerSpan> below = readSpans(in);
-            int count = Wire.readCount(in, left, SNAPSHOT_BYTES_MIN);
-            left -= count;
+            int count = Fields.readStateCount(in, SNAPSHOT_BYTES_MIN);
+
             TreeMap<Long, SnapshotRecord> snapshots = new TreeMap<>();
             for (int j = 0; j < count; j++) {
                 SnapshotRecord snapshot = readSnapshot(in);
@@ -123,9 +123,7 @@ final class LayersCodec {
 
     private static List<LayerSpan> readSpans(ByteBuf in) {
         int count = Wire.readShort(in);
-        if (count > Limits.SPANS_MAX + 1) {
-            throw new WireFormatException(count + " spans of layers");
-        }
+
         Wire.need(in, (long) count * SPAN_BYTES);
         List<LayerSpan> spans = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

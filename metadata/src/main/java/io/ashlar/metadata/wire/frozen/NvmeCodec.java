@@ -4,7 +4,6 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.state.ControllerRanges;
-import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.NodeRecord;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;
@@ -53,7 +52,7 @@ final class NvmeCodec {
 
     /** Adds the NVMe addresses to {@code nodes}. */
     static void readNodes(ByteBuf in, Map<NodeId, NodeRecord> nodes) {
-        for (int i = Wire.readCount(in, Limits.NODES_MAX, NODE_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, NODE_BYTES_MIN); i > 0; i--) {
             NodeId id = Fields.readNode(in);
             String address = Fields.readText(in);
             NodeRecord node = nodes.get(id);
@@ -74,8 +73,8 @@ final class NvmeCodec {
 
     static SortedMap<String, String> readNqns(ByteBuf in, Set<String> hosts) {
         TreeMap<String, String> nqns = new TreeMap<>();
-        int countMax = Limits.HOSTS_MAX * Limits.NQNS_PER_HOST_MAX;
-        for (int i = Wire.readCount(in, countMax, 2 * TEXT_BYTES_MIN); i > 0; i--) {
+
+        for (int i = Fields.readStateCount(in, 2 * TEXT_BYTES_MIN); i > 0; i--) {
             String nqn = Fields.readText(in);
             String host = Fields.readText(in);
             if (!hosts.contains(host) || nqns.put(nqn, host) != null) {
@@ -96,7 +95,7 @@ final class NvmeCodec {
 
     /** Gives the nodes the ranges that they have claimed. */
     static void readRanges(ByteBuf in, Map<NodeId, NodeRecord> nodes) {
-        for (int i = Wire.readCount(in, ControllerRanges.COUNT, RANGE_BYTES); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, RANGE_BYTES); i > 0; i--) {
             NodeId id = Fields.readNode(in);
             int range = Wire.readByte(in);
             NodeRecord node = nodes.get(id);

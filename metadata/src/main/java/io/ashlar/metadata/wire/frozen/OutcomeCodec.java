@@ -10,6 +10,9 @@ public final class OutcomeCodec {
     private static final int APPLIED = 1;
     private static final int REJECTED = 2;
 
+    /** Before format version 3, a message could take more bytes than other texts. */
+    private static final int MESSAGE_BYTES_MAX = 0xFFFF;
+
     private OutcomeCodec() {}
 
     public static void write(ByteBuf out, Outcome outcome) {
@@ -18,7 +21,7 @@ public final class OutcomeCodec {
                     out.writeByte(APPLIED).writeLong(index).writeLong(value);
             case Outcome.Rejected(long index, Reason reason, String message) -> {
                 out.writeByte(REJECTED).writeLong(index).writeByte(reason.code());
-                Fields.writeText(out, message);
+                Wire.writeString(out, message);
             }
             case Outcome.Unknown(String message) ->
                     throw new IllegalArgumentException("an unknown outcome: " + message);
@@ -30,7 +33,10 @@ public final class OutcomeCodec {
         return switch (kind) {
             case APPLIED -> new Outcome.Applied(Wire.readLong(in), Wire.readLong(in));
             case REJECTED ->
-                    new Outcome.Rejected(Wire.readLong(in), readReason(in), Fields.readText(in));
+                    new Outcome.Rejected(
+                            Wire.readLong(in),
+                            readReason(in),
+                            Wire.readString(in, MESSAGE_BYTES_MAX));
             default -> throw Fields.unknown("outcome kind", kind);
         };
     }

@@ -53,7 +53,7 @@ final class PortalCodec {
 
     /** Adds the portals to {@code nodes}. */
     static void readNodes(ByteBuf in, Map<NodeId, NodeRecord> nodes) {
-        for (int i = Wire.readCount(in, Limits.NODES_MAX, NODE_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, NODE_BYTES_MIN); i > 0; i--) {
             NodeId id = Fields.readNode(in);
             NodeRecord node = nodes.get(id);
             if (node == null || node.hasSeveralPortals()) {

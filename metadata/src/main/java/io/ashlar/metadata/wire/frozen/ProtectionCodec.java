@@ -1,11 +1,9 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.common.reservation.ReservationCodec;
 import io.ashlar.common.reservation.WriteProtection;
-import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;
@@ -35,7 +33,7 @@ final class ProtectionCodec {
     }
 
     static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             VolumeRecord volume = volumes.get(id);
             if (volume == null || isKnown(volume)) {

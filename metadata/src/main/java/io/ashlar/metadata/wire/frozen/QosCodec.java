@@ -3,7 +3,6 @@ package io.ashlar.metadata.wire.frozen;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.QosLimits;
 import io.ashlar.metadata.state.QosSettings;
 import io.netty.buffer.ByteBuf;
@@ -34,14 +33,14 @@ final class QosCodec {
 
     static QosSettings read(ByteBuf in) {
         TreeMap<Integer, QosLimits> pools = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.POOLS_MAX, 4 + LIMITS_BYTES); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, 4 + LIMITS_BYTES); i > 0; i--) {
             int pool = Wire.readInt(in);
             if (pools.put(pool, readLimits(in)) != null) {
                 throw new WireFormatException("limits of pool " + pool + " are there twice");
             }
         }
         TreeMap<VolumeId, QosLimits> volumes = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, 8 + LIMITS_BYTES); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, 8 + LIMITS_BYTES); i > 0; i--) {
             VolumeId volume = Fields.readVolume(in);
             if (volumes.put(volume, readLimits(in)) != null) {
                 throw new WireFormatException("limits of " + volume + " are there twice");

@@ -31,9 +31,6 @@ final class RecoveryCodec {
     private static final int POSITION_BYTES_MIN = 20;
     private static final int HELD_BYTES = 12;
 
-    /** The groups of the state, and those of pools that it did not know. */
-    private static final int POSITIONS_MAX = 2 * Limits.GROUPS_MAX;
-
     private RecoveryCodec() {}
 
     static void write(ByteBuf out, Recovery recovery) {
@@ -75,14 +72,14 @@ final class RecoveryCodec {
         int poolsTo = Wire.readInt(in);
         boolean isOpen = Wire.readBoolean(in);
         TreeMap<PgId, Recovery.Position> positions = new TreeMap<>();
-        for (int i = Wire.readCount(in, POSITIONS_MAX, POSITION_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, POSITION_BYTES_MIN); i > 0; i--) {
             ControlStateCodec.putNew(
                     positions,
                     Fields.readPg(in),
                     new Recovery.Position(Wire.readLong(in), Wire.readLong(in)));
         }
         TreeMap<VolumeId, Set<Hold>> held = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, HELD_BYTES); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, HELD_BYTES); i > 0; i--) {
             ControlStateCodec.putNew(held, Fields.readVolume(in), holds(Wire.readInt(in)));
         }
         return Optional.of(

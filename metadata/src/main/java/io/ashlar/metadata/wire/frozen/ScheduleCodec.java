@@ -31,7 +31,7 @@ final class ScheduleCodec {
 
     static SortedMap<String, SnapshotSchedule> readAll(ByteBuf in) {
         TreeMap<String, SnapshotSchedule> schedules = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.SCHEDULES_MAX, BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, BYTES_MIN); i > 0; i--) {
             SnapshotSchedule schedule = read(in);
             if (schedules.put(schedule.name(), schedule) != null) {
                 throw new WireFormatException("schedule " + schedule.name() + " is there twice");

@@ -9,7 +9,6 @@ import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.metadata.state.HostRecord;
-import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;
@@ -88,7 +87,7 @@ final class SealedCodec {
 
     /** Gives the hosts their NVMe keys. */
     static void readNvmeHosts(ByteBuf in, Map<String, HostRecord> hosts) {
-        for (int i = Wire.readCount(in, Limits.HOSTS_MAX, HOST_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, HOST_BYTES_MIN); i > 0; i--) {
             String name = Fields.readText(in);
             SealedNvmeKeys keys = readNvmeKeys(in);
             HostRecord host = hosts.get(name);
@@ -110,7 +109,7 @@ final class SealedCodec {
 
     /** Adds the CHAP secrets to {@code hosts}. */
     static void readHosts(ByteBuf in, Map<String, HostRecord> hosts) {
-        for (int i = Wire.readCount(in, Limits.HOSTS_MAX, HOST_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, HOST_BYTES_MIN); i > 0; i--) {
             String name = Fields.readText(in);
             SealedChap chap = readChap(in);
             HostRecord host = hosts.get(name);
@@ -131,7 +130,7 @@ final class SealedCodec {
 
     /** Adds the keys to {@code volumes}. */
     static void readVolumes(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, VOLUME_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             Sealed key = read(in);
             VolumeRecord volume = volumes.get(id);

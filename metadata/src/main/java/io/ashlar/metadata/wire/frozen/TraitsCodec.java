@@ -129,7 +129,7 @@ final class TraitsCodec {
     }
 
     static void readReplicated(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, Long.BYTES); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, Long.BYTES); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             VolumeRecord volume = volumes.get(id);
             if (volume == null || volume.traits().durability() == Durability.REPLICATED) {
@@ -173,7 +173,7 @@ final class TraitsCodec {
 
     private static SortedMap<String, Integer> readMappings(ByteBuf in) {
         TreeMap<String, Integer> luns = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.MAPPINGS_KEPT_MAX, MAPPING_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, MAPPING_BYTES_MIN); i > 0; i--) {
             String name = Fields.readText(in);
             if (luns.put(name, Wire.readInt(in)) != null) {
                 throw new WireFormatException("a mapping to " + name + " is there twice");
@@ -184,7 +184,7 @@ final class TraitsCodec {
 
     /** Adds the traits to {@code volumes}. */
     static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
-        for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, TRAITS_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, TRAITS_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             VolumeRecord volume = volumes.get(id);
             VolumeTraits traits =

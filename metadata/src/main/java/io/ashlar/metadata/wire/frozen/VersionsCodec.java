@@ -3,7 +3,6 @@ package io.ashlar.metadata.wire.frozen;
 import io.ashlar.common.Build;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Wire;
-import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Versions;
 import io.netty.buffer.ByteBuf;
 import java.util.TreeMap;
@@ -42,7 +41,7 @@ final class VersionsCodec {
     static Versions read(ByteBuf in) {
         int active = Wire.readInt(in);
         TreeMap<NodeId, Build> builds = new TreeMap<>();
-        for (int i = Wire.readCount(in, Limits.NODES_MAX, NODE_BYTES_MIN); i > 0; i--) {
+        for (int i = Fields.readStateCount(in, NODE_BYTES_MIN); i > 0; i--) {
             ControlStateCodec.putNew(builds, Fields.readNode(in), readBuild(in));
         }
         return new Versions(active, builds);

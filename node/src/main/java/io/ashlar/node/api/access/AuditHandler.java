@@ -27,8 +27,13 @@ public final class AuditHandler {
 
     /** The newest entries, in chronological order. */
     List<ClusterSchemas.Audit> list(ApiRequest request) {
-        int limit = request.query("limit", 1, Limits.AUDIT_ENTRIES_MAX, ENTRIES_DEFAULT);
-        List<AuditEntry> all = control.current().administration().audit();
+        int limit =
+                request.query(
+                        "limit",
+                        1,
+                        Limits.AUDIT_ENTRIES_MAX + Limits.DISPLACED_AUDIT_ENTRIES_MAX,
+                        ENTRIES_DEFAULT);
+        List<AuditEntry> all = control.current().administration().wholeAudit();
         return all.subList(Math.max(0, all.size() - limit), all.size()).stream()
                 .map(AuditHandler::view)
                 .toList();

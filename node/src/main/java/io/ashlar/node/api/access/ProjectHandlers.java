@@ -125,7 +125,7 @@ public final class ProjectHandlers {
                         quota(quotas.snapshots()),
                         quota(quotas.hosts())),
                 view(usage.live()),
-                view(usage.trashed()));
+                view(usage.trashed().plus(usage.ancestors())));
     }
 
     private static @Nullable Long quota(long limit) {

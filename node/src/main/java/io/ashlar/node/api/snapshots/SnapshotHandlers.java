@@ -285,12 +285,13 @@ public final class SnapshotHandlers {
     /** Changes the volumes' layers while their owners hold I/O; returns the resulting state. */
     public ControlState change(
             List<VolumeRecord> of, Function<SortedMap<VolumeId, Long>, Command> command) {
+        SortedMap<VolumeId, Long> accessEpochs = new TreeMap<>();
+        of.forEach(volume -> accessEpochs.put(volume.id(), volume.accessEpoch()));
         if (ChangeRequest.isCurrentDryRun()) {
-            SortedMap<VolumeId, Long> accessEpochs = new TreeMap<>();
-            of.forEach(volume -> accessEpochs.put(volume.id(), volume.accessEpoch()));
             control.submit(command.apply(accessEpochs));
             return control.newest();
         }
+        control.checkLimits(command.apply(accessEpochs));
         List<VolumeId> ids = of.stream().map(VolumeRecord::id).toList();
         return after(
                 control.submitted((asked, done) ->
