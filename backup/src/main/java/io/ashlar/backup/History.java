@@ -84,6 +84,9 @@ public final class History {
         Committed committed = open(run, object);
         if (published == null) {
             claim(id, committed.manifest().previousRun());
+            if (committed.manifest().packs().containsKey(ObjectId.UNREADABLE)) {
+                store.put(series.runName(run, RunListing.DAMAGED), EMPTY);
+            }
             store(series.runName(run, ""), object, run);
         } else if (pending == null) {
             store(pendingName, object, run);

@@ -272,4 +272,13 @@ class BackupFaultsTest {
         assertThat(cluster.status().ledger().isDeletionDenied()).isTrue();
         assertThat(site.repository().checkWritable(1)).isFalse();
     }
+
+    @Test
+    void aBackupThatLacksASliceIsMarkedEvenIfItsPruningFails() {
+        cluster.slices.put(1L, ModelSnapshot.LOST);
+        cluster.step();
+        store.deniedPrefix = "series/" + cluster.status().series() + "/packs";
+        cluster.step();
+        assertThat(store.objects.keySet()).contains(manifest(1), manifest(1) + ".damaged");
+    }
 }

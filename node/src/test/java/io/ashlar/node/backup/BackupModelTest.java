@@ -297,15 +297,18 @@ class BackupModelTest {
     }
 
     /**
-     * It may fail only on an object that the test has harmed; {@link #recover} allows not even
-     * that.
+     * It may fail only if the test has harmed an object of it, or its mark; {@link #recover} allows
+     * not even that.
      */
     private void checkRestore(Backup backup) {
+        String mark = "series/%s/manifests/%010d.damaged".formatted(backup.series(), backup.run());
         tryToRestore(backup)
                 .ifPresent(e ->
-                        assertThat(Collections.disjoint(site.reader.read, harmed))
+                        assertThat(
+                                        harmed.contains(mark)
+                                                || !Collections.disjoint(site.reader.read, harmed))
                                 .as("%s: %s", backup.id(), e)
-                                .isFalse());
+                                .isTrue());
     }
 
     private Optional<StorageException> tryToRestore(Backup backup) {
