@@ -10,6 +10,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits;
@@ -38,15 +39,17 @@ record RecoveredVolume(VolumeRecord volume, Set<Hold> holds) {
     private static final int LOGICAL_BLOCK_BYTES = 512;
 
     /**
+     * @param mayBeOld whether the cluster may have run for long after the state was saved
      * @param millis the time of the recovery
      */
     static RecoveredVolume of(
             ControlState state,
             VolumeRecord saved,
             SortedMap<Location, VolumeChunks> chunks,
+            boolean mayBeOld,
             long millis) {
         Set<Hold> holds = EnumSet.noneOf(Hold.class);
-        VolumeRecord volume = locate(state, saved, chunks, holds);
+        VolumeRecord volume = locate(state, saved, chunks, mayBeOld, holds);
         VolumeChunks own = chunks.getOrDefault(Location.of(volume), new VolumeChunks());
         long chunkCount = own.chunkCount(saved.layer());
         if (chunkCount > volume.chunkCount()) {
@@ -70,18 +73,28 @@ record RecoveredVolume(VolumeRecord volume, Set<Hold> holds) {
                 volume.with(at(layers, Math.max(highest, layers.newest()) + LAYER_GAP)), holds);
     }
 
-    /** Follows moves between pools that have completed: the former location is empty then. */
+    /**
+     * Follows moves between pools that have completed: the former location is empty then. But so is
+     * that of a clone that was never written, which stays if a recent state shows no last round.
+     */
     private static VolumeRecord locate(
             ControlState state,
             VolumeRecord volume,
             SortedMap<Location, VolumeChunks> chunks,
+            boolean mayBeOld,
             Set<Hold> holds) {
+        boolean isUnmovedClone =
+                !mayBeOld && !volume.layers().below().isEmpty() && !PoolMoves.isHeld(state, volume);
         VolumeRecord located = volume;
         for (Map.Entry<Location, VolumeChunks> entry : chunks.entrySet()) {
             Pool pool = state.pools().get(entry.getKey().pool());
             VolumeChunks there = entry.getValue();
             if (pool == null) {
                 holds.add(Hold.IN_UNKNOWN_POOL);
+            } else if (!chunks.containsKey(Location.of(located))
+                    && isUnmovedClone
+                    && there.layers().last() < volume.layer()) {
+                holds.add(Hold.MOVING);
             } else if (!chunks.containsKey(Location.of(located))) {
                 long first = Math.min(there.layers().first(), volume.layer());
                 if (!volume.layers().snapshots().isEmpty()) {

@@ -205,6 +205,7 @@ public final class RecoveryPlan {
                             state,
                             volume,
                             chunks.getOrDefault(volume.id(), new TreeMap<>()),
+                            saved.mayBeOld(),
                             nowMillis));
         }
         ProcessId owner = surveys.getFirst().node().process();

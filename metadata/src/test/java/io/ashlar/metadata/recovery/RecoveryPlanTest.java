@@ -32,8 +32,10 @@ import io.ashlar.metadata.wire.SnapshotCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -193,6 +195,25 @@ class RecoveryPlanTest {
         assertThat(plan.state().nodes()).containsKey(new NodeId(4));
         // The other groups are empty here, and may have moved to node 3 since.
         assertThat(holds(plan, db)).containsExactly(Hold.OLD_STATE, Hold.LOST_WRITES);
+    }
+
+    @Test
+    void anUnwrittenCloneKeepsItsSourceIfItsMoveHadOnlyBegun() {
+        // Protects the inherited blocks, of which the other location has only some.
+        cluster.applied(Command.TakeSnapshots.at(new TreeMap<>(Map.of(db, 1L)), "s", 0));
+        var owner = cluster.state().volumes().get(db).owner();
+        VolumeId clone =
+                new VolumeId(cluster.applied(new Command.CloneVolume("clone", db, 1, owner, -1)));
+        cluster.applied(Command.TakeSnapshots.at(new TreeMap<>(Map.of(clone, 1L)), "s", 0));
+        VolumeRecord saved = cluster.state().volumes().get(clone);
+        PgId elsewhere = new PgId(1, saved.base() ^ 1);
+
+        RecoveryPlan plan =
+                plan(survey(1, replica(1, elsewhere, epoch, 9, new Layer(clone, 2, 0))));
+
+        assertThat(plan.state().volumes().get(clone).layers().below())
+                .isEqualTo(saved.layers().below());
+        assertThat(holds(plan, clone)).contains(Hold.MOVING).doesNotContain(Hold.MOVED);
     }
 
     @Test
