@@ -21,6 +21,7 @@ import io.ashlar.simulation.world.SimWorld;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Convergence {
     private static final long SETTLING_NANOS = SimWorld.SECOND;
+    private static final long POLL_NANOS = 20 * SimWorld.MILLI;
 
     private final SimulatedCluster cluster;
 
@@ -119,7 +121,7 @@ final class Convergence {
 
     /** Waits for convergence, and fails if it exceeds the budget. */
     void await(long budgetNanos) {
-        if (!cluster.world().runUntil(this::isConverged, budgetNanos)) {
+        if (!poll(this::isConverged, budgetNanos)) {
             throw new Violation(
                     "liveness",
                     "not converged "
@@ -127,6 +129,17 @@ final class Convergence {
                             + " s after everything had healed: "
                             + describe());
         }
+    }
+
+    /** For a condition that is too expensive to be checked after every event. */
+    private boolean poll(BooleanSupplier condition, long budgetNanos) {
+        for (long waited = 0; !condition.getAsBoolean(); waited += POLL_NANOS) {
+            if (waited >= budgetNanos) {
+                return false;
+            }
+            cluster.world().runFor(POLL_NANOS);
+        }
+        return true;
     }
 
     /** Stops the clients and waits for what they have in flight. */
@@ -225,7 +238,7 @@ final class Convergence {
         cluster.grafter().ifPresent(CloneWorkload::deleteAll);
         cluster.photographer()
                 .ifPresentOrElse(SnapshotWorkload::deleteAll, cluster::freezeForAMoment);
-        if (!cluster.world().runUntil(() -> unreclaimed().isEmpty(), budgetNanos)) {
+        if (!poll(() -> unreclaimed().isEmpty(), budgetNanos)) {
             throw new Violation(
                     "space", "unreferenced blocks remain: " + unreclaimed() + describe());
         }

@@ -1,7 +1,5 @@
 package io.ashlar.simulation;
 
-import io.ashlar.common.Build;
-import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
@@ -57,9 +55,9 @@ record Founding(
                         options.cached() ? settings.withAway(Duration.ofMinutes(10)) : settings));
         for (SimNode node : nodes) {
             log.applySurely(
-                    new Command.Announce(new Command.RegisterNode(node.record()), Build.CURRENT));
+                    new Command.Announce(new Command.RegisterNode(node.record()), node.build()));
         }
-        log.applySurely(new Command.FinalizeUpgrade(FormatVersion.NEWEST.number()));
+        log.applySurely(new Command.FinalizeUpgrade(options.operation().firstFormat()));
         createPools(options, world, log, nodes.stream().map(SimNode::id).toList());
 
         List<SimNode> owners = List.copyOf(nodes);

@@ -315,6 +315,9 @@ final class Invariants implements SimDisk.Observer {
             if (of == null || !of.id().equals(config.id())) {
                 continue;
             }
+            if (lost < 2 && config.epoch() == state.recovery().epoch()) {
+                continue; // a recovery names no boot, and keeps the newest log
+            }
             if (lost < 2) {
                 throw new Violation(
                         "R6", leader + " leads, and alone has lost what it had cached: " + former);

@@ -33,7 +33,8 @@ final class LayerInvariants {
             if (before != null
                     && !before.layers().below().isEmpty()
                     && now.layers().below().isEmpty()
-                    && before.layers().since() == now.layers().since()) {
+                    && before.layers().since() == now.layers().since()
+                    && before.pool() == now.pool()) {
                 check(state, before, now);
             }
         }

@@ -1,5 +1,6 @@
 package io.ashlar.simulation;
 
+import io.ashlar.common.FormatVersion;
 import io.ashlar.simulation.workload.CloneWorkload.Focus;
 import io.ashlar.simulation.workload.FaultInjector;
 import io.ashlar.simulation.workload.HostStyle;
@@ -28,6 +29,7 @@ import java.util.function.Consumer;
  * @param disk the disk model
  * @param log the control log model
  * @param faults the injected faults
+ * @param operation upgrades, the control loop and recoveries
  * @param faultNanos duration of the fault phase, in true time
  * @param endWithPowerCut whether all nodes lose power at once after the cluster has healed
  */
@@ -42,6 +44,7 @@ public record Options(
         SimDisk.Settings disk,
         SimControlLog.Settings log,
         FaultInjector.Settings faults,
+        Operation operation,
         long faultNanos,
         boolean endWithPowerCut) {
     private static final long MICRO = SimWorld.MICRO;
@@ -60,6 +63,17 @@ public record Options(
      * @param groups placement groups, a power of two
      */
     public record Cluster(int nodes, int devicesPerNode, int replicas, int inSyncMin, int groups) {}
+
+    /**
+     * How a cluster is operated.
+     *
+     * @param firstFormat the format version of the nodes' first build
+     * @param hasControlLoop whether a control loop runs; otherwise only faults change the targets
+     * @param recovers whether the cluster is recovered during the faults
+     */
+    public record Operation(int firstFormat, boolean hasControlLoop, boolean recovers) {
+        static final Operation PLAIN = new Operation(FormatVersion.NEWEST.number(), false, false);
+    }
 
     /**
      * The workload of a run.
@@ -311,6 +325,7 @@ public record Options(
                         random.pick(List.of(3 * MILLI, 50 * MILLI, 500 * MILLI)),
                         ControlFlaw.NONE),
                 FaultInjector.Settings.random(random),
+                Operation.PLAIN,
                 random.between(12_000, 25_000) * MILLI,
                 random.chance(0.4));
     }
@@ -389,6 +404,14 @@ public record Options(
         return changed(next -> next.faults = others);
     }
 
+    public Options with(Operation other) {
+        return changed(next -> next.operation = other);
+    }
+
+    public Options withFaultsFor(long nanos) {
+        return changed(next -> next.faultNanos = nanos);
+    }
+
     public Options with(SimNetwork.Settings other) {
         return changed(next -> next.network = other);
     }
@@ -428,7 +451,8 @@ public record Options(
         SimDisk.Settings disk;
         SimControlLog.Settings log;
         FaultInjector.Settings faults;
-        final long faultNanos;
+        Operation operation;
+        long faultNanos;
         boolean endWithPowerCut;
 
         Draft(Options from) {
@@ -442,6 +466,7 @@ public record Options(
             disk = from.disk;
             log = from.log;
             faults = from.faults;
+            operation = from.operation;
             faultNanos = from.faultNanos;
             endWithPowerCut = from.endWithPowerCut;
         }
@@ -458,6 +483,7 @@ public record Options(
                     disk,
                     log,
                     faults,
+                    operation,
                     faultNanos,
                     endWithPowerCut);
         }

@@ -54,6 +54,13 @@ final class Replanner {
         }
     }
 
+    /** Gives a random pool two to four replicas, and a minimum of one or two. */
+    void changeReplicas() {
+        Pool pool = random.pick(List.copyOf(cluster.log().newest().pools().values()));
+        int replicas = 2 + random.nextInt(Math.min(cluster.nodes().size(), 4) - 1);
+        cluster.log().applyNow(new Command.SetReplicas(pool.id(), replicas, 1 + random.nextInt(2)));
+    }
+
     /** Moves a replica, and reverts that shortly after. */
     void moveAndBack(long afterNanos) {
         PgConfig group = pick();

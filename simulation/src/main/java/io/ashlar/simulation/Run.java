@@ -5,6 +5,7 @@ import io.ashlar.metadata.healing.HealingRules;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.simulation.mutant.Mutant;
+import io.ashlar.simulation.workload.FaultKind;
 import io.ashlar.volume.owner.FenceRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,18 +42,25 @@ public record Run(long seed, Program program, Scenario scenario, @Nullable Mutan
         FenceRules fences = mutant == null ? FenceRules.ALL : mutant.fences();
         HealingRules healing = mutant == null ? HealingRules.ALL : mutant.healing();
         ReplicationSettings settings = scenario.settings(seed);
+        Options options = options();
+        boolean hasControlLoop =
+                options.operation().hasControlLoop() || (program == Program.GROUPS && isHealed());
+        var replication = new ReplicationProgram(groups, settings, hasControlLoop ? healing : null);
+        if (options.faults().kinds().contains(FaultKind.SLOW_DISK)) {
+            replication.measuringLatency();
+        }
         return switch (program) {
-            case GROUPS -> new ReplicationProgram(groups, settings, isHealed() ? healing : null);
+            case GROUPS -> replication;
             case VOLUMES ->
                     new VolumeProgram(
-                            new ReplicationProgram(groups, settings),
+                            replication,
                             fences,
                             mutant == null ? SessionRules.ALL : mutant.sessions(),
                             mutant == null ? UnaryOperator.identity() : mutant.frontEnd());
         };
     }
 
-    /** Whether a control loop runs; otherwise targets change only by injected commands. */
+    /** Whether the scenario gives the program {@code groups} a control loop. */
     private boolean isHealed() {
         return scenario == Scenario.JOBS
                 || (scenario == Scenario.ANYTHING && ReplicationProgram.heals(seed));

@@ -20,11 +20,17 @@ import java.util.function.UnaryOperator;
  */
 public enum Scenario {
     ANYTHING(drawn -> drawn),
-    /** Every kind of fault in one run. */
+    /** A random subset of all features and faults; see {@link Combination}. */
+    COMBINED(drawn -> drawn),
+    /** Every kind of fault that needs no control loop and no older build, in one run. */
     EVERYTHING(drawn ->
             drawn.with(
                             new FaultInjector.Settings(
-                                    EnumSet.allOf(FaultKind.class),
+                                    EnumSet.complementOf(
+                                            EnumSet.of(
+                                                    FaultKind.SLOW_DISK,
+                                                    FaultKind.CHANGE_REPLICAS,
+                                                    FaultKind.UPGRADE_NODE)),
                                     20 * SimWorld.MILLI,
                                     500 * SimWorld.MILLI,
                                     SimWorld.SECOND))
@@ -513,6 +519,9 @@ public enum Scenario {
 
     /** The parameters of a seed's run. */
     public Options options(long seed) {
+        if (this == COMBINED) {
+            return Combination.of(seed);
+        }
         Options drawn = options.apply(Options.random(seed));
         boolean isRandom = this == ANYTHING || this == SPLITS;
         if (this == ANYTHING && seed % RUNS_PER_SPLITS == 3) {
@@ -544,16 +553,9 @@ public enum Scenario {
 
     /** Adds splits to the faults, and enough chunks for the children to have some. */
     private static Options splitting(Options drawn) {
-        FaultInjector.Settings faults = drawn.faults();
         EnumSet<FaultKind> kinds = EnumSet.of(FaultKind.SPLIT, FaultKind.SPLIT_BESIDE_BLIND_NODE);
-        kinds.addAll(faults.kinds());
-        return drawn.under(drawn.load().ofChunks(4))
-                .with(
-                        new FaultInjector.Settings(
-                                kinds,
-                                faults.gapNanosMin(),
-                                faults.gapNanosMax(),
-                                faults.lengthNanosMax()));
+        kinds.addAll(drawn.faults().kinds());
+        return drawn.under(drawn.load().ofChunks(4)).with(drawn.faults().with(kinds));
     }
 
     private static Options flattens(Options drawn, FaultKind fault) {

@@ -1,7 +1,9 @@
 package io.ashlar.simulation;
 
 import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.common.Build;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -46,6 +48,7 @@ final class SimNode {
     private final List<SimDisk> disks = new ArrayList<>();
     private UUID bootId;
     private long nextIncarnation;
+    private Build build;
     private @Nullable Life life;
 
     SimNode(SimulatedCluster cluster, NodeId id, int disks) {
@@ -53,6 +56,11 @@ final class SimNode {
         this.id = id;
         this.bootId = newUuid();
         this.nextIncarnation = newIncarnation();
+        int format = cluster.options().operation().firstFormat();
+        this.build =
+                format == FormatVersion.NEWEST.number()
+                        ? Build.CURRENT
+                        : new Build("older", FormatVersion.OLDEST.number(), format);
         for (int i = 0; i < disks; i++) {
             this.disks.add(newDisk());
         }
@@ -89,6 +97,17 @@ final class SimNode {
 
     @Nullable Life life() {
         return life;
+    }
+
+    Build build() {
+        return build;
+    }
+
+    /** Installs the current build for its next process; false if it has that already. */
+    boolean upgrade() {
+        boolean isOlder = !build.equals(Build.CURRENT);
+        build = Build.CURRENT;
+        return isOlder;
     }
 
     /** The record that its next process will register. */
@@ -166,7 +185,7 @@ final class SimNode {
                     .start();
         }
         life = new Life(process, metadata, program, devices, owner);
-        new Registration(process, metadata, record, devices).begin();
+        new Registration(process, metadata, record, build, devices).begin();
     }
 
     /** Keeps this process and its working devices registered in the control state. */
@@ -174,6 +193,7 @@ final class SimNode {
         private final SimShard shard;
         private final SimMetadata metadata;
         private final NodeRecord record;
+        private final Build build;
         private final List<ChunkDevice> devices;
         private boolean asked;
 
@@ -181,7 +201,9 @@ final class SimNode {
                 SimProcess process,
                 SimMetadata metadata,
                 NodeRecord record,
+                Build build,
                 List<ChunkDevice> devices) {
+            this.build = build;
             this.shard = process.shard("registration");
             this.metadata = metadata;
             this.record = record;
@@ -208,11 +230,14 @@ final class SimNode {
             boolean missing =
                     known == null
                             || known.incarnation() != record.incarnation()
-                            || !known.devices().equals(working);
+                            || !known.devices().equals(working)
+                            || !build.equals(state.versions().builds().get(record.id()));
             if (missing && !asked) {
                 asked = true;
                 metadata.submit(
-                        new Command.RegisterNode(record.withDevices(capacities(working))),
+                        new Command.Announce(
+                                new Command.RegisterNode(record.withDevices(capacities(working))),
+                                build),
                         shard,
                         _ -> shard.schedule(REGISTER_RETRY_NANOS, () -> asked = false));
             }

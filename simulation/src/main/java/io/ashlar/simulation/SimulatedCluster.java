@@ -63,6 +63,7 @@ public final class SimulatedCluster
     private static final int FIRST_KEEPER_ID = 3_001;
     private static final int FIRST_REMAPPED_ID = 4_001;
     private static final long LEASE_CHECK_NANOS = 7 * SimWorld.MILLI;
+    private static final long SLOW_DISK_NANOS = 300 * SimWorld.MILLI;
     private static final long PLAN_NANOS = 700 * SimWorld.MILLI;
 
     private final SimWorld world;
@@ -89,7 +90,9 @@ public final class SimulatedCluster
     private final Replanner replanner;
     private final TreeMap<PgId, PgConfig> formerConfigs = new TreeMap<>();
     private final Convergence convergence = new Convergence(this);
+    private final Upgrades upgrades = new Upgrades(this);
     private boolean working = true;
+    private boolean isRecovering;
     private boolean isHealing;
 
     public SimulatedCluster(long seed, Options options, NodeProgram program, boolean tracing) {
@@ -113,7 +116,11 @@ public final class SimulatedCluster
         log.observe(new JobInvariants()::onState);
         log.observe(new LayerInvariants(this, log.newest())::onState);
         log.observe(fences::onState);
-        network.observe(fences);
+        network.observe((from, to, message) -> {
+            upgrades.check(from, message);
+            fences.onSent(from, to, message);
+        });
+        upgrades.finalizeWhenPossible();
         log.observe(this::tellOfNewConfigurations);
         nodes.values().forEach(SimNode::start);
         world.after(LEASE_CHECK_NANOS, this::checkLeases);
@@ -156,7 +163,7 @@ public final class SimulatedCluster
             grafter.start();
         }
         if (options.load().changesPools()) {
-            poolChanger = new PoolChanger(world, volumes, log::newest, log::applyNow);
+            poolChanger = new PoolChanger(world, this::movableVolumes, log::newest, log::applyNow);
             poolChanger.start();
         }
         if (options.limited() && !hosts.isEmpty()) {
@@ -165,6 +172,12 @@ public final class SimulatedCluster
         if (options.cached() && !hosts.isEmpty() && world.random().chance(0.5)) {
             world.after(world.random().between(0, options.faultNanos()), this::harden);
         }
+    }
+
+    private List<VolumeId> movableVolumes() {
+        List<VolumeId> all = new ArrayList<>(volumes);
+        grafter().ifPresent(operator -> all.addAll(operator.movable()));
+        return all;
     }
 
     private void startPhotographer() {
@@ -580,6 +593,9 @@ public final class SimulatedCluster
 
     @Override
     public void restart(NodeId node) {
+        if (isRecovering) {
+            return;
+        }
         SimNode host = simNode(node);
         host.disks().forEach(invariants::reloaded);
         host.start();
@@ -647,6 +663,21 @@ public final class SimulatedCluster
     @Override
     public void split() {
         replanner.split();
+    }
+
+    @Override
+    public void changeReplicas() {
+        replanner.changeReplicas();
+    }
+
+    @Override
+    public boolean upgradeNode() {
+        return upgrades.upgradeNext();
+    }
+
+    @Override
+    public void slowDownDisk(NodeId node) {
+        world.random().pick(simNode(node).disks()).slowDown(SLOW_DISK_NANOS);
     }
 
     @Override
@@ -794,8 +825,22 @@ public final class SimulatedCluster
     public void runWithFaults() {
         world.runFor(SimWorld.SECOND);
         faults.start();
-        world.runFor(options.faultNanos());
+        long leftNanos = options.faultNanos();
+        if (options.operation().recovers()) {
+            long beforeNanos = world.random().between(0, leftNanos);
+            world.runFor(beforeNanos);
+            leftNanos -= beforeNanos;
+            faults.suspendDuring(this::recover);
+        }
+        world.runFor(leftNanos);
         faults.stop();
+    }
+
+    private void recover() {
+        isRecovering = true;
+        new Recoveries(this).recover();
+        isRecovering = false;
+        nodes().forEach(this::restart);
     }
 
     /** Ends all faults, and starts every node that is down. */
@@ -816,7 +861,9 @@ public final class SimulatedCluster
         }
         network.healAll();
         replanner.calmDown();
+        upgrades.upgradeAll();
         for (SimNode node : nodes.values()) {
+            node.disks().forEach(disk -> disk.slowDown(0));
             fillDisk(node.id(), false, false);
             if (node.disks().stream().allMatch(SimDisk::hasFailed)) {
                 replaceFailedDisks(node.id());

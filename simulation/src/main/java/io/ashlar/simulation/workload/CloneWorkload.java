@@ -587,6 +587,18 @@ public final class CloneWorkload {
         return outcome instanceof Outcome.Applied;
     }
 
+    /** Accepts whatever a volume and its snapshots contain when they are read next. */
+    public void forgetContents(VolumeId id) {
+        for (ModelVolume volume : volumes) {
+            if (volume.id.equals(id)) {
+                Arrays.fill(volume.values, ModelVolume.ANYTHING);
+                volume.snapshots
+                        .values()
+                        .forEach(values -> Arrays.fill(values, ModelVolume.ANYTHING));
+            }
+        }
+    }
+
     // ---- final checks
 
     /** Queues a check of every region; nothing is changed meanwhile. */

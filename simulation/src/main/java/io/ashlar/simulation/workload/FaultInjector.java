@@ -46,6 +46,11 @@ public final class FaultInjector {
                     random.pick(List.of(1_000L, 4_000L, 9_000L)) * SimWorld.MILLI);
         }
 
+        /** Other kinds, at the same rate. */
+        public Settings with(Set<FaultKind> others) {
+            return new Settings(others, gapNanosMin, gapNanosMax, lengthNanosMax);
+        }
+
         /** These kinds, at a rate that lets each take effect. */
         public static Settings of(long gapNanosMax, long lengthNanosMax, FaultKind... kinds) {
             return new Settings(
@@ -67,6 +72,8 @@ public final class FaultInjector {
     private final long decaying;
 
     private boolean stopped;
+    private boolean isSuspended;
+    private boolean hasSlowDisk;
     private int disksLost;
     private int injected;
 
@@ -81,7 +88,18 @@ public final class FaultInjector {
     }
 
     public void start() {
+        // Detecting it takes a third of the run.
+        if (kinds.contains(FaultKind.SLOW_DISK)) {
+            inject(FaultKind.SLOW_DISK);
+        }
         world.after(gap(), this::next);
+    }
+
+    /** Injects no new faults meanwhile. */
+    public void suspendDuring(Runnable work) {
+        isSuspended = true;
+        work.run();
+        isSuspended = false;
     }
 
     /** Injects no more faults; the caller heals the current ones. */
@@ -106,8 +124,10 @@ public final class FaultInjector {
         if (stopped) {
             return;
         }
-        injected++;
-        inject(random.pick(kinds));
+        if (!isSuspended) {
+            injected++;
+            inject(random.pick(kinds));
+        }
         world.after(gap(), this::next);
     }
 
@@ -234,6 +254,14 @@ public final class FaultInjector {
             case FLICKER_ROOM -> flickerRoom(node, 40);
             case MOVE_REPLICAS -> target.nodes().forEach(target::moveReplicas);
             case HANG_DISK -> target.hangDisk(node, 3 * length());
+            case SLOW_DISK -> {
+                if (!hasSlowDisk) {
+                    hasSlowDisk = true;
+                    target.slowDownDisk(node);
+                }
+            }
+            case CHANGE_REPLICAS -> target.changeReplicas();
+            case UPGRADE_NODE -> upgradeNodes();
             case FLIP_BITS -> {
                 List<NodeId> nodes = target.nodes();
                 target.flipBits(nodes.get(Math.floorMod(decaying, nodes.size())));
@@ -311,6 +339,13 @@ public final class FaultInjector {
             case DELAY_ANSWERS_TO_BLIND_BACKUP -> ambushes.delayAnswersToBackup(primary());
             case ISOLATE_PAIR_BLIND -> ambushes.isolatePair(primary());
             case HAND_OVER_BESIDE_BLIND_BACKUP -> ambushes.handOverBeside(primary());
+        }
+    }
+
+    /** Upgrades one node after the other. */
+    private void upgradeNodes() {
+        if (!isSuspended && target.upgradeNode()) {
+            later(this::upgradeNodes);
         }
     }
 

@@ -3,6 +3,9 @@ package io.ashlar.simulation.workload;
 import static io.ashlar.simulation.workload.FaultKind.Frequency.OFTEN;
 import static io.ashlar.simulation.workload.FaultKind.Frequency.RARE;
 
+import java.util.Arrays;
+import java.util.List;
+
 /**
  * The kinds of faults. A new kind needs a constant here, with its frequency, and a case in {@link
  * FaultInjector}. The cluster must survive all of them; unsurvivable faults (the loss of all
@@ -107,7 +110,13 @@ public enum FaultKind {
     /**
      * A backup with a frozen view has long been unreachable from another when that becomes primary.
      */
-    HAND_OVER_BESIDE_BLIND_BACKUP(Frequency.ON_REQUEST);
+    HAND_OVER_BESIDE_BLIND_BACKUP(Frequency.ON_REQUEST),
+    /** One disk takes far longer to fsync than the others, until everything heals. */
+    SLOW_DISK(Frequency.ON_REQUEST),
+    /** A pool gets another number of replicas, and another minimum. Needs the control loop. */
+    CHANGE_REPLICAS(Frequency.ON_REQUEST),
+    /** Nodes of an older build restart with the current one. */
+    UPGRADE_NODE(Frequency.ON_REQUEST);
 
     /** How many of the runs enable a kind. */
     enum Frequency {
@@ -123,6 +132,13 @@ public enum FaultKind {
 
     FaultKind(Frequency frequency) {
         this.frequency = frequency;
+    }
+
+    /** The kinds that random runs do not have. */
+    public static List<FaultKind> onRequest() {
+        return Arrays.stream(values())
+                .filter(kind -> kind.frequency == Frequency.ON_REQUEST)
+                .toList();
     }
 
     Frequency frequency() {

@@ -67,6 +67,15 @@ public interface FaultTarget {
     /** Splits the groups of a random pool, unless it has many. */
     void split();
 
+    /** Gives a random pool another number of replicas, and another minimum. */
+    void changeReplicas();
+
+    /** Restarts a node of an older build with the current one; false if there is none. */
+    boolean upgradeNode();
+
+    /** Slows down the fsyncs of one of the node's disks, until everything heals. */
+    void slowDownDisk(NodeId node);
+
     /** Moves the node's replicas to another of its disks. */
     void moveReplicas(NodeId node);
 

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 
 /**
  * Moves volumes between pools while hosts write, and sometimes pauses or cancels a move (ADR 18).
- * It also deletes empty pools and creates others. It ends jobs and copy points in place of the
- * control loop, which does not run here.
+ * It also deletes empty pools and creates others. It ends jobs and copy points, since most runs
+ * have no control loop.
  */
 public final class PoolChanger {
     private static final long GAP_NANOS = SimWorld.SECOND;
@@ -34,7 +34,7 @@ public final class PoolChanger {
 
     private final SimWorld world;
     private final SimRandom random;
-    private final List<VolumeId> volumes;
+    private final Supplier<List<VolumeId>> volumes;
     private final Supplier<ControlState> newest;
     private final Function<Command, Outcome> submit;
     private boolean working = true;
@@ -42,7 +42,7 @@ public final class PoolChanger {
 
     public PoolChanger(
             SimWorld world,
-            List<VolumeId> volumes,
+            Supplier<List<VolumeId>> volumes,
             Supplier<ControlState> newest,
             Function<Command, Outcome> submit) {
         this.world = world;
@@ -65,7 +65,7 @@ public final class PoolChanger {
         if (working && random.chance(0.2)) {
             changePools();
         }
-        VolumeId volume = random.pick(volumes);
+        VolumeId volume = random.pick(volumes.get());
         endWhatIsOver(volume);
         Optional<JobRecord> job = PoolMoves.of(newest.get(), volume);
         if (job.isEmpty()) {

@@ -92,6 +92,9 @@ public final class SimControlLog {
     private boolean electing;
     private int proposals;
 
+    /** The position of the first state of the newest generation. */
+    private int generationPosition;
+
     public SimControlLog(SimWorld world, SimNetwork network, Settings settings) {
         this(world, network, settings, ControlState.initial());
     }
@@ -149,7 +152,7 @@ public final class SimControlLog {
         int back = random.chance(0.2) ? random.nextInt(SNAPSHOT_EVERY) : random.nextInt(4);
         Integer demanded = nextPositions.remove(node);
         position = demanded == null ? Math.max(0, position - back) : demanded;
-        SimMetadata client = new SimMetadata(this, process, position);
+        SimMetadata client = new SimMetadata(this, process, Math.max(position, generationPosition));
         voters.put(node, process);
         views.put(node, client);
         client.follow();
@@ -159,6 +162,12 @@ public final class SimControlLog {
     /** Makes the view of the node's next process start at this position. */
     public void beginNextViewAt(NodeId node, int position) {
         nextPositions.put(node, position);
+    }
+
+    /** Continues with a recovered state, while no process runs. Earlier proposals never commit. */
+    public void beginGeneration(ControlState recovered) {
+        generationPosition = states.size();
+        add(recovered, new Outcome.Applied(recovered.index(), 0));
     }
 
     /** Applies a command immediately, as during bootstrap. */
@@ -294,12 +303,23 @@ public final class SimControlLog {
         world.trace("log: %s proposes %s%s", proposer, command, lost ? " (to be lost)" : "");
         if (!lost) {
             proposals++;
-            world.after(delay, () -> tryCommit(proposer, command, applied, world.nowNanos()));
+            int generation = generationPosition;
+            world.after(
+                    delay,
+                    () -> tryCommit(proposer, command, applied, generation, world.nowNanos()));
         }
     }
 
     private void tryCommit(
-            SimProcess proposer, Command command, Consumer<Integer> applied, long sinceNanos) {
+            SimProcess proposer,
+            Command command,
+            Consumer<Integer> applied,
+            int generation,
+            long sinceNanos) {
+        if (generation != generationPosition) {
+            proposals--;
+            return;
+        }
         if (isHeard(proposer.id().node())) {
             proposals--;
             append(command);
@@ -309,7 +329,9 @@ public final class SimControlLog {
         // Without a majority it waits. It may still commit after its proposer has timed out.
         boolean hopeless = world.nowNanos() - sinceNanos > PROPOSER_PATIENCE_NANOS;
         if (!hopeless || random.chance(0.95)) {
-            world.after(RETRY_NANOS, () -> tryCommit(proposer, command, applied, sinceNanos));
+            world.after(
+                    RETRY_NANOS,
+                    () -> tryCommit(proposer, command, applied, generation, sinceNanos));
         } else {
             proposals--;
         }
@@ -319,11 +341,15 @@ public final class SimControlLog {
         ControlState before = states.getLast();
         ControlStateMachine.Result result =
                 settings.flaw.apply(before, before.index() + 1, command);
-        states.add(result.state());
-        outcomes.add(result.outcome());
         world.trace("log: %d %s -> %s", result.state().index(), command, result.outcome());
+        add(result.state(), result.outcome());
+    }
+
+    private void add(ControlState state, Outcome outcome) {
+        states.add(state);
+        outcomes.add(outcome);
         for (Consumer<ControlState> observer : observers) {
-            observer.accept(result.state());
+            observer.accept(state);
         }
         for (SimMetadata view : views.values()) {
             view.follow();

@@ -169,7 +169,7 @@ public final class SimDisk {
     }
 
     /** Makes all applied batches durable. */
-    void sync() {
+    public void sync() {
         for (List<StoreOp> batch = unsynced.poll(); batch != null; batch = unsynced.poll()) {
             applyTo(durable, batch);
         }

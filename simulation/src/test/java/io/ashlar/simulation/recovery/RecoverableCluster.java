@@ -2,7 +2,6 @@ package io.ashlar.simulation.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.Build;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
@@ -24,6 +23,7 @@ import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.replication.StoredReplicas;
 import io.ashlar.simulation.NodeProgram;
+import io.ashlar.simulation.OfflineReplicas;
 import io.ashlar.simulation.ReplicationProgram;
 import io.ashlar.simulation.VolumeProgram;
 import io.ashlar.simulation.world.ControlFlaw;
@@ -35,7 +35,6 @@ import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimTransport;
 import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.owner.FenceRules;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -141,19 +140,8 @@ final class RecoverableCluster {
             }
         }
 
-        /** Blocking calls on the stopped node's disk; each runs the world until it is answered. */
         private StoredReplicas replicas() {
-            ChunkDevice device = disk.open(newProcess());
-            return new StoredReplicas(
-                    (ChunkDevice)
-                            Proxy.newProxyInstance(
-                                    getClass().getClassLoader(),
-                                    new Class<?>[] {ChunkDevice.class},
-                                    (_, method, arguments) -> {
-                                        Object result = method.invoke(device, arguments);
-                                        world.runFor(10 * MILLI);
-                                        return result;
-                                    }));
+            return OfflineReplicas.of(disk, newProcess());
         }
 
         Survey survey() {

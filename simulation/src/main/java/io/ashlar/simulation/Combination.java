@@ -1,0 +1,104 @@
+package io.ashlar.simulation;
+
+import io.ashlar.common.FormatVersion;
+import io.ashlar.simulation.workload.FaultKind;
+import io.ashlar.simulation.workload.HostStyle;
+import io.ashlar.simulation.world.SimRandom;
+import io.ashlar.simulation.world.SimWorld;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** Draws a random subset of all features and faults, for {@link Scenario#COMBINED}. */
+final class Combination {
+    /** Long enough to detect a slow disk, and to replace it after the shortest away time. */
+    private static final long SLOW_DISK_FAULT_NANOS = 40 * SimWorld.SECOND;
+
+    private final SimRandom random;
+
+    /** How likely each feature is, so that some runs have few and some nearly all. */
+    private final double share;
+
+    private Combination(long seed) {
+        this.random = new SimRandom(seed ^ 0x3C6EF372FE94F82BL);
+        this.share = random.pick(List.of(0.25, 0.5, 0.75));
+    }
+
+    static Options of(long seed) {
+        return new Combination(seed).addTo(Options.random(seed));
+    }
+
+    private boolean has() {
+        return random.chance(share);
+    }
+
+    private Options addTo(Options drawn) {
+        int firstFormat =
+                has()
+                        ? FormatVersion.OLDEST.number()
+                                + random.nextInt(FormatVersion.KNOWN.size() - 1)
+                        : FormatVersion.NEWEST.number();
+        boolean recovers = has();
+        Set<FaultKind> kinds = faults(drawn.faults().kinds());
+        if (firstFormat < FormatVersion.NEWEST.number()) {
+            kinds.add(FaultKind.UPGRADE_NODE);
+        }
+        // Only the control loop adds replicas, and restarts the fills that a recovery has
+        // cancelled.
+        boolean hasControlLoop = has() || recovers || kinds.contains(FaultKind.CHANGE_REPLICAS);
+        Options.Cluster shape = drawn.cluster();
+        Options options =
+                drawn.on(
+                                new Options.Cluster(
+                                        shape.nodes(),
+                                        1 + random.nextInt(3),
+                                        shape.replicas(),
+                                        shape.inSyncMin(),
+                                        shape.groups()))
+                        .under(load(drawn.load(), recovers))
+                        .with(drawn.faults().with(kinds))
+                        .with(new Options.Operation(firstFormat, hasControlLoop, recovers));
+        if (kinds.contains(FaultKind.SLOW_DISK)) {
+            options = options.withFaultsFor(SLOW_DISK_FAULT_NANOS);
+        }
+        options = has() ? options.withCaches() : options;
+        options = has() ? options.withReaders() : options;
+        return has() ? options.withLimits() : options;
+    }
+
+    /** Adds to the usual faults those that other scenarios have only on request. */
+    private Set<FaultKind> faults(Set<FaultKind> usual) {
+        Set<FaultKind> kinds = EnumSet.copyOf(usual);
+        if (random.chance(0.5)) {
+            // With fewer faults, more jobs and moves get to their end.
+            kinds.removeIf(kind -> kind != FaultKind.MOVE_OWNER && random.chance(0.7));
+        }
+        for (FaultKind kind : FaultKind.onRequest()) {
+            // Runs with a slow disk take several times as long.
+            if (kind != FaultKind.UPGRADE_NODE
+                    && has()
+                    && (kind != FaultKind.SLOW_DISK || random.chance(0.3))) {
+                kinds.add(kind);
+            }
+        }
+        return kinds;
+    }
+
+    private Options.Load load(Options.Load drawn, boolean recovers) {
+        Options.Load load = has() ? drawn.ofChunks(4) : drawn;
+        // The simulated iSCSI initiator does not read the capacity, and its resets end a
+        // protection.
+        boolean hasIscsi = load.style() == HostStyle.ISCSI || load.neighbours() == HostStyle.ISCSI;
+        load = has() && !hasIscsi ? load.growingTo(load.chunksPerVolume()) : load;
+        load = has() ? load.photographed() : load;
+        load = has() ? load.changingPools() : load;
+        load = has() ? load.foughtOver() : load;
+        load = has() && !hasIscsi ? load.kept() : load;
+        load = has() ? load.remapped() : load;
+        if (random.chance(0.75)) {
+            load = random.pick(List.of(load.grafted(), load.restoring(), load.flattening()));
+        }
+        // Compare marks survive neither a move between pools nor a recovery.
+        return load.changesPools() || recovers ? load.comparing(load.hosts(), 0) : load;
+    }
+}

@@ -1,0 +1,102 @@
+package io.ashlar.simulation;
+
+import io.ashlar.common.ProcessId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.recovery.RecoveryPlan;
+import io.ashlar.metadata.recovery.SavedState;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Hold;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.Survey;
+import io.ashlar.replication.StoredReplicas;
+import io.ashlar.simulation.check.Violation;
+import io.ashlar.simulation.world.SimDisk;
+import io.ashlar.simulation.world.SimProcess;
+import io.ashlar.simulation.world.SimWorld;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stops all nodes in the middle of a run, and recovers the cluster from its newest state and a
+ * survey of the disks (docs/protocol.md, "Rules of recovery"). No acknowledged write may be lost.
+ */
+final class Recoveries {
+    private static final long WALL_CLOCK_MILLIS = 1_800_000_000_000L;
+    private static final long OPEN_NANOS_MAX = 5 * SimWorld.SECOND;
+
+    private final SimulatedCluster cluster;
+
+    Recoveries(SimulatedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Runs the world meanwhile. Nothing else may start a node until it returns. */
+    void recover() {
+        SimWorld world = cluster.world();
+        world.trace("--- the cluster is recovered");
+        List<StoredReplicas> opened = new ArrayList<>();
+        List<Survey> surveys = new ArrayList<>();
+        cluster.simNodes().forEach(SimNode::kill);
+        for (SimNode node : cluster.simNodes()) {
+            cluster.replaceFailedDisks(node.id());
+            surveys.add(survey(node, opened));
+        }
+        long millis = WALL_CLOCK_MILLIS + world.nowNanos() / SimWorld.MILLI;
+        // An exported state counts as old, so that volumes are held and nothing is freed.
+        var saved =
+                new SavedState(
+                        new StateBackup(cluster.newest(), millis, 1),
+                        "the log",
+                        world.random().chance(0.5));
+        RecoveryPlan plan = new RecoveryPlan(saved, surveys, millis);
+        if (!plan.groupsWithLoss().isEmpty()) {
+            throw new Violation(
+                    "recovery",
+                    "all disks were surveyed, but "
+                            + plan.groupsWithLoss()
+                            + " would lose writes: "
+                            + surveys);
+        }
+        ControlState state = plan.state();
+        state.recovery()
+                .held()
+                .forEach((volume, holds) -> {
+                    if (holds.contains(Hold.MOVED) && saved.mayBeOld()) {
+                        // The hold says that a clone is incomplete if its move had not ended.
+                        cluster.grafter().ifPresent(operator -> operator.forgetContents(volume));
+                    }
+                });
+        cluster.log().beginGeneration(state);
+        opened.forEach(replicas -> replicas.adopt(state));
+        if (state.recovery().isOpen()) {
+            cluster.submit(
+                    new Command.ReleaseVolumes(List.copyOf(state.recovery().held().keySet())));
+            world.after(
+                    world.random().between(0, OPEN_NANOS_MAX),
+                    () -> cluster.submit(new Command.FinishRecovery()));
+        }
+    }
+
+    private Survey survey(SimNode node, List<StoredReplicas> opened) {
+        NodeRecord record = node.record();
+        var process =
+                new SimProcess(cluster.world(), new ProcessId(node.id(), 0), record.bootId(), 0);
+        List<Survey.Replica> found = new ArrayList<>();
+        for (SimDisk disk : List.copyOf(node.disks())) {
+            disk.setFull(false, false);
+            cluster.invariants().reloaded(disk);
+            opened.add(OfflineReplicas.of(disk, process));
+            found.addAll(opened.getLast().survey());
+        }
+        return new Survey(
+                cluster.newest().clusterId(),
+                record,
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                found);
+    }
+}

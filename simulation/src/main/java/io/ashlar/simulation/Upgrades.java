@@ -1,0 +1,61 @@
+package io.ashlar.simulation;
+
+import io.ashlar.common.FormatVersion;
+import io.ashlar.common.ProcessId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.replication.PeerMessage;
+import io.ashlar.simulation.check.Violation;
+import io.ashlar.simulation.world.SimWorld;
+
+/**
+ * A rolling upgrade. All nodes run the current code, but announce an older build until they are
+ * upgraded, so the cluster uses the formats and rules of that version.
+ */
+final class Upgrades {
+    private static final long FINALIZE_NANOS = 500 * SimWorld.MILLI;
+
+    private final SimulatedCluster cluster;
+
+    Upgrades(SimulatedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Finalizes each version some time after all nodes have registered with it. */
+    void finalizeWhenPossible() {
+        ControlState state = cluster.newest();
+        if (state.versions().active() == FormatVersion.NEWEST.number()) {
+            return;
+        }
+        if (state.versions().canFinalize(state.nodes().keySet())) {
+            cluster.submit(new Command.FinalizeUpgrade(state.versions().newestOfAny()));
+        }
+        cluster.world().after(FINALIZE_NANOS, this::finalizeWhenPossible);
+    }
+
+    /** Restarts one node that has an older build with the current one; false if there is none. */
+    boolean upgradeNext() {
+        for (SimNode node : cluster.simNodes()) {
+            if (node.upgrade()) {
+                node.kill();
+                cluster.restart(node.id());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void upgradeAll() {
+        while (upgradeNext()) {
+            // one node at a time
+        }
+    }
+
+    /** A node of the older build could not decode such a message. */
+    void check(ProcessId from, PeerMessage message) {
+        if (message.wireVersion() > cluster.newest().versions().formats().wire()) {
+            throw new Violation(
+                    "formats", from + " sends before the upgrade is finalized: " + message);
+        }
+    }
+}
