@@ -30,6 +30,8 @@ final class MirrorWorker implements Runnable {
     /** How long a transfer or verification runs before it records its progress. */
     private static final Duration SLICE = Duration.ofSeconds(3);
 
+    private static final long SPREAD_MILLIS_MAX = 10_000;
+
     /** The codes of failures that a retry does not resolve. */
     private static final Set<String> REFUSALS = Set.of("quota_exceeded", "invalid");
 
@@ -191,7 +193,7 @@ final class MirrorWorker implements Runnable {
                                             volume.key(),
                                             services.commands()
                                                     .creation(volume, bytes, mirror.pool())));
-                    case MirrorPlanner.Plain.RECEIVE -> Optional.of(receive(state, mirror));
+                    case MirrorPlanner.Plain.RECEIVE -> Optional.of(receive(state, mirror, peer));
                     case MirrorPlanner.Plain.WAIT -> verify(state, mirror, peer);
                     case MirrorPlanner.Plain.SPLIT_BRAIN, MirrorPlanner.Plain.NO_SOURCE ->
                             Optional.empty();
@@ -288,14 +290,30 @@ final class MirrorWorker implements Runnable {
                 : PeerClient.printable(peer.error());
     }
 
-    private MirrorChange receive(ControlState state, Mirror mirror) throws InterruptedException {
+    private MirrorChange receive(ControlState state, Mirror mirror, PeerReport peer)
+            throws InterruptedException {
         PointReceiver running = receiver;
         if (running == null || !running.isOf(mirror)) {
             closeReceiver();
-            running = new PointReceiver(services, state, mirror, pacer);
+            running = new PointReceiver(services, state, mirror, pacer, spread(mirror, peer));
             receiver = running;
         }
         return running.advance(SLICE);
+    }
+
+    /** A first copy, a catch-up and the final point of a failover run at full speed. */
+    private Duration spread(Mirror mirror, PeerReport peer) {
+        long interval = mirror.settings().intervalMillis();
+        boolean isRoutine =
+                PeerReports.role(peer) == Mirror.Role.SOURCE
+                        && mirror.extras().incoming().snapshot().isEmpty()
+                        && mirror.lagMillis(wallClock.millis())
+                                .filter(lag -> lag < 2 * interval)
+                                .isPresent()
+                        && mirror.newest()
+                                .filter(point -> point.layers().size() == peer.volumes().size())
+                                .isPresent();
+        return Duration.ofMillis(isRoutine ? Math.min(interval / 2, SPREAD_MILLIS_MAX) : 0);
     }
 
     private Optional<MirrorChange> verify(ControlState state, Mirror mirror, PeerReport peer) {

@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -85,7 +84,9 @@ public final class PeerClient implements AutoCloseable {
         if (isSecure) {
             builder.sslContext(ClusterTrust.pinned(link.caFingerprint()).context());
         }
-        http = builder.executor(Executors.newVirtualThreadPerTaskExecutor()).build();
+        // No callback blocks, and handing each TLS record to another thread costs more than
+        // decrypting it.
+        http = builder.executor(Runnable::run).build();
     }
 
     public void pair(MirrorSchemas.PeerPairing pairing) {

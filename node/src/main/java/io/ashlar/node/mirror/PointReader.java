@@ -19,6 +19,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -56,8 +57,8 @@ public final class PointReader {
     }
 
     public byte[] read(Local of, Window window) {
-        ByteBuffer all = ByteBuffer.allocate(window.dataBytes());
-        throttle.run(() ->
+        List<byte[]> parts =
+                throttle.run(() ->
                         Window.concurrently(
                                 window.data(),
                                 each ->
@@ -65,8 +66,12 @@ public final class PointReader {
                                                 of.volume(),
                                                 of.snapshot(),
                                                 each.offset(),
-                                                (int) each.length())))
-                .forEach(all::put);
+                                                (int) each.length())));
+        if (parts.size() == 1) {
+            return parts.getFirst();
+        }
+        ByteBuffer all = ByteBuffer.allocate(window.dataBytes());
+        parts.forEach(all::put);
         return all.array();
     }
 

@@ -18,9 +18,10 @@ import io.ashlar.volume.IoRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -65,9 +66,21 @@ final class PointReceiver implements AutoCloseable {
     private final AtomicLong received = new AtomicLong();
     private Mirror.Cursor listed;
     private Mirror.Cursor done;
+    private final long begunNanos = System.nanoTime();
+    private final long spreadNanos;
+    private final Map<VolumeId, Long> sizes = new HashMap<>();
     private int depth = 1;
 
-    PointReceiver(MirrorServices services, ControlState state, Mirror mirror, Pacer pacer) {
+    /**
+     * @param spread for how long it may take in order to disturb hosts less; zero for full speed
+     */
+    PointReceiver(
+            MirrorServices services,
+            ControlState state,
+            Mirror mirror,
+            Pacer pacer,
+            Duration spread) {
+        spreadNanos = spread.toNanos();
         Mirror.Transfer transfer = mirror.transfer().orElseThrow();
         this.services = services;
         this.pacer = pacer;
@@ -81,6 +94,7 @@ final class PointReceiver implements AutoCloseable {
                 .forEach((id, key) -> {
                     ImportRecord running = state.imports().running().get(id);
                     if (running != null) {
+                        sizes.put(id, VolumeRules.present(state, id).bytes());
                         targets.add(
                                 new Target(
                                         VolumeRules.present(state, id),
@@ -105,7 +119,7 @@ final class PointReceiver implements AutoCloseable {
             if (left <= 0) {
                 return new MirrorChange.Progress(stream, done, received.getAndSet(0));
             }
-            if (targets.isEmpty() || pending.size() >= depth) {
+            if (targets.isEmpty() || pending.size() >= (isAheadOfTime() ? 1 : depth)) {
                 awaitOldest(left);
             } else if (extents.isEmpty()) {
                 list(targets.getFirst());
@@ -119,6 +133,18 @@ final class PointReceiver implements AutoCloseable {
             }
         }
         return new MirrorChange.Finish(stream, received.getAndSet(0));
+    }
+
+    /** While it is, one window at a time keeps the queues short that hosts' requests share. */
+    private boolean isAheadOfTime() {
+        double total = 0;
+        double passed = 0;
+        for (var each : sizes.entrySet()) {
+            total += each.getValue();
+            passed += Math.min(each.getValue(), done.offsetIn(each.getKey()));
+        }
+        // The first tenth of the time shows the speed.
+        return System.nanoTime() - begunNanos < spreadNanos * Math.max(0.1, passed / total);
     }
 
     private void list(Target target) {
@@ -202,7 +228,7 @@ final class PointReceiver implements AutoCloseable {
                                 new IoRequest.Write(
                                         id,
                                         extent.offset() + run - start,
-                                        Payload.of(Arrays.copyOfRange(data, run, at)),
+                                        Payload.of(data).slice(run, at - run),
                                         false));
                     }
                     run = at + Sizes.BLOCK_BYTES;

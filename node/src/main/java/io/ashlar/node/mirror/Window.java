@@ -96,7 +96,9 @@ public record Window(List<Extent> extents) {
 
     /** Runs the reads or writes of one window, several at a time. */
     static <T, R> List<R> concurrently(List<T> items, Function<T, R> work) {
-        return items.stream().gather(Gatherers.mapConcurrent(DEPTH, work)).toList();
+        return items.size() == 1
+                ? List.of(work.apply(items.getFirst()))
+                : items.stream().gather(Gatherers.mapConcurrent(DEPTH, work)).toList();
     }
 
     List<Extent> data() {
