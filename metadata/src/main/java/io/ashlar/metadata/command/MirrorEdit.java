@@ -108,10 +108,17 @@ final class MirrorEdit {
 
     /** The outcome of one part of this command under the {@link Constraints} of all commands. */
     Result constrained(ControlState candidate) {
+        return constrained(command, candidate);
+    }
+
+    /**
+     * @param equivalent the command whose limits apply, where those of a mirror's do not
+     */
+    Result constrained(Command equivalent, ControlState candidate) {
         // Another instance of the book marks it as the mirror's own change.
         return Constraints.enforce(
                 step(),
-                command,
+                equivalent,
                 step().applied(candidate.withMirrors(candidate.mirrors().with(before))));
     }
 

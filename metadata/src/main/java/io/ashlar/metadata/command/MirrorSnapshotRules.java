@@ -14,7 +14,9 @@ import io.ashlar.metadata.state.Names;
 import io.ashlar.metadata.state.SnapshotRecord;
 import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.metadata.state.VolumeRecord;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The rules for users' snapshots on a mirror's destination. */
@@ -36,7 +38,7 @@ final class MirrorSnapshotRules {
                         + volume.name()
                         + " depends on too long a chain here; delete old snapshots");
         Step step = edit.step();
-        Result trial = edit.constrained(frozen(edit, volume, snapshot));
+        Result trial = frozen(edit, volume, snapshot);
         edit.accept(
                 trial.outcome() instanceof Outcome.Rejected ? trial : step.applied(step.state()));
     }
@@ -44,13 +46,14 @@ final class MirrorSnapshotRules {
     /** Makes the volume's contents the snapshot. */
     static void receive(MirrorEdit edit, VolumeId id, MirrorSnapshot snapshot) throws Refusal {
         VolumeRecord volume = edit.volume(id);
-        edit.accept(edit.constrained(frozen(edit, volume, snapshot)));
+        edit.accept(frozen(edit, volume, snapshot));
         share(edit, id, volume.layer());
         edit.next.extras.displaced.put(id, volume.layer());
     }
 
-    private static ControlState frozen(
-            MirrorEdit edit, VolumeRecord volume, MirrorSnapshot snapshot) throws Refusal {
+    /** Unlike a point, it counts towards quotas as if its user had taken it here. */
+    private static Result frozen(MirrorEdit edit, VolumeRecord volume, MirrorSnapshot snapshot)
+            throws Refusal {
         requireValid(edit, snapshot);
         String name =
                 volume.layers().snapshotNamed(snapshot.name()).isEmpty()
@@ -65,12 +68,21 @@ final class MirrorSnapshotRules {
         VolumeLayers layers = volume.layers().frozen(name, volume.bytes(), snapshot.millis());
         SnapshotRecord taken = layers.snapshotNamed(name).orElseThrow();
         ControlState state = edit.state();
-        return state.withVolume(
-                        volume.with(
-                                layers.changed(
-                                        taken.with(name, snapshot.isProtected())
-                                                .withLabels(snapshot.labels()))))
-                .withImports(state.imports().withOrigin(volume.id(), taken.layer(), snapshot.id()));
+        ControlState next =
+                state.withVolume(
+                                volume.with(
+                                        layers.changed(
+                                                taken.with(name, snapshot.isProtected())
+                                                        .withLabels(snapshot.labels()))))
+                        .withImports(
+                                state.imports()
+                                        .withOrigin(volume.id(), taken.layer(), snapshot.id()));
+        return edit.constrained(
+                Command.TakeSnapshots.at(
+                        new TreeMap<>(Map.of(volume.id(), volume.accessEpoch())),
+                        name,
+                        snapshot.millis()),
+                next);
     }
 
     private static void requireValid(MirrorEdit edit, MirrorSnapshot snapshot) throws Refusal {

@@ -163,4 +163,22 @@ class MirrorAttributesTest extends MirrorPair {
         sync(south);
         assertThat(snapshots(north, "db")).containsExactly("own");
     }
+
+    @Test
+    void snapshotsFromBeforeAMismatchAreKeptAndCopiedAgain() {
+        snapshot(north, "db", "monday");
+        north.ok("PUT", SHOP, "{'volumes': ['db'], 'snapshots': true}");
+        settle();
+        north.isChanged = true;
+        south.ok("POST", SHOP + "/verify", "");
+        settle();
+        south.ok("POST", SHOP + "/resync", "");
+        settle();
+        assertThat(snapshots(south, "db"))
+                .hasSize(3)
+                .startsWith("before-resync-monday-copy")
+                .endsWith("monday");
+        assertThat(south.volume("db").layers().snapshotNamed("monday").orElseThrow().below())
+                .isEmpty();
+    }
 }

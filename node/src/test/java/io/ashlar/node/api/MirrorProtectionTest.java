@@ -70,7 +70,7 @@ class MirrorProtectionTest extends MirrorPair {
         assertThat(north.health("MIRROR")).isEmpty();
     }
 
-    private static void protect(MirrorSide side) {
+    private static void addRepository(MirrorSide side) {
         side.metadata.apply(
                 new Command.SetBackupRepository(
                         new BackupRepository(
@@ -82,6 +82,10 @@ class MirrorProtectionTest extends MirrorPair {
                                 "",
                                 ApiFixture.KEYS.keys().seal("", new byte[1])),
                         Optional.empty()));
+    }
+
+    private static void protect(MirrorSide side) {
+        addRepository(side);
         side.ok(
                 "PUT",
                 "backup-policies/daily",
@@ -251,5 +255,37 @@ class MirrorProtectionTest extends MirrorPair {
         south.writeResult = () -> IoResult.DONE;
         pass(MINUTE);
         assertThat(south.health("MIRROR_FAILED")).isEmpty();
+    }
+
+    @Test
+    void aRequestedPointThatWasSupersededIsStillPending() {
+        mirror("db");
+        north.isChanged = true;
+        south.writeResult = () -> new IoResult.Failed(IoError.OUT_OF_SPACE);
+        String point = north.ok("POST", SHOP + "/sync", "").at("/pendingPoints/0").asString();
+        for (int minute = 0; minute < 4; minute++) {
+            pass(MINUTE);
+        }
+        assertThat(north.mirror().point(UUID.fromString(point))).isEmpty();
+        assertThat(north.status().path("pendingPoints").toString()).contains(point);
+    }
+
+    @Test
+    void aPolicyThatSelectsByLabelContinuesAfterAFailover() {
+        north.ok("PATCH", "volumes/db/labels", "{'labels': {'backup': 'daily'}}");
+        for (MirrorSide side : List.of(north, south)) {
+            addRepository(side);
+            side.ok(
+                    "PUT",
+                    "backup-policies/daily",
+                    "{'repository': 'nas', 'labels': ['backup=daily'], 'everySeconds': 86400}");
+        }
+        mirror("db", "logs");
+        failOver(north);
+        ControlState state = south.metadata.state();
+        assertThat(state.backups().policies().get("daily").availableVolumes(state))
+                .containsExactly(south.volume("db").id());
+        assertThat(north.health("MIRROR")).isEmpty();
+        assertThat(south.health("MIRROR")).isEmpty();
     }
 }

@@ -48,6 +48,7 @@ final class ModelRun {
     private final String prefix;
 
     private int counter;
+    private long calmMillis;
 
     ModelRun(Random random, boolean withForce, int formatVersion) {
         this.random = random;
@@ -271,17 +272,17 @@ final class ModelRun {
         }
     }
 
-    MirrorPlanner.Step plan(ModelCluster side, ControlState state, Mirror mirror) {
+    MirrorPlanner.Step plan(ModelCluster side, ControlState state, Mirror mirror, UUID newId) {
         ModelCluster peer = peerOf(side);
         return new MirrorPlanner(state, mirror, peer.report(), peer.details(), failures.get(side))
-                .next(millis(), newId());
+                .next(millis(), newId);
     }
 
     void poll(ModelCluster side) {
         ControlState state = side.state;
         Mirror mirror = side.mirror();
         inFlight.add(() -> {
-            switch (plan(side, state, mirror)) {
+            switch (plan(side, state, mirror, newId())) {
                 case MirrorPlanner.Change(var change) -> submit(side, mirror.revision(), change);
                 case MirrorPlanner.CreateCopy(var volume, long bytes) -> {
                     // Without names in the points, a conflict is the operator's to resolve.
@@ -405,10 +406,11 @@ final class ModelRun {
 
     /** With a reliable link, and an operator who follows the remedies. */
     void converge() {
-        for (int round = 0; round < 100; round++) {
+        for (int round = 0, idle = 0; round < 200 && idle < 2; round++) {
             drain();
             ModelCluster side = sides.get(round % 2);
-            MirrorPlanner.Step step = plan(side, side.state, side.mirror());
+            MirrorPlanner.Step step = plan(side, side.state, side.mirror(), new UUID(0, 0));
+            idle = step == MirrorPlanner.Plain.WAIT && hasCaughtUp() ? idle + 1 : 0;
             if (step == MirrorPlanner.Plain.NO_SOURCE) {
                 submit(side, 0, new MirrorChange.Promote(side.mirror().role()));
             }
@@ -418,7 +420,18 @@ final class ModelRun {
         drain();
     }
 
+    /** Whether both have a point that was taken after the last disturbance. */
+    boolean hasCaughtUp() {
+        return sides.stream()
+                .allMatch(side ->
+                        side.mirror()
+                                .recoveryPoint()
+                                .filter(point -> point.millis() > calmMillis)
+                                .isPresent());
+    }
+
     void settle() {
+        calmMillis = millis();
         drain();
         for (ModelCluster side : sides) {
             side.isFull = false;
@@ -450,6 +463,7 @@ final class ModelRun {
             upgrade(side);
             side.apply(new Command.SetQuotas(ModelCluster.PROJECT, ModelCluster.quotas(1000)));
         }
+        calmMillis = millis();
         counter += 100; // skipped snapshots are due again
         submit(source, 0, new MirrorChange.SetSnapshots(true));
         submit(source, 0, new MirrorChange.Demote(newId(), millis()));
