@@ -35,10 +35,12 @@ final class ModelCluster {
     static final int BLOCK = 4096;
     static final String PROJECT = "acme";
 
+    private static final ControlState FOUNDED = Fixtures.founded().state();
+
     private record Place(VolumeId volume, long layer, int block) {}
 
     private final Map<Place, Integer> blocks = new HashMap<>();
-    ControlState state = Fixtures.founded().state();
+    ControlState state = FOUNDED;
 
     /** Whether transfers fail for lack of space. */
     boolean isFull;

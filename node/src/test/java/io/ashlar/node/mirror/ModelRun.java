@@ -107,7 +107,9 @@ final class ModelRun {
                 operate(side);
             } else if (dice < 3) {
                 changeConditions(side);
-            } else if (dice < 7 && side.mirror().role() == Role.SOURCE) {
+            } else if (dice < 7
+                    && side.mirror().role() == Role.SOURCE
+                    && !side.mirror().volumes().isEmpty()) {
                 edit(side, side.volume(any(side.mirror().volumes().keySet())));
             } else if (dice < 14 && !side.mirror().volumes().isEmpty()) {
                 use(side, side.volume(any(side.mirror().volumes().keySet())));
