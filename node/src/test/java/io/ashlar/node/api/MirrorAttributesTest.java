@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.metadata.state.QosLimits;
 import io.ashlar.metadata.state.SnapshotRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -180,5 +181,30 @@ class MirrorAttributesTest extends MirrorPair {
                 .endsWith("monday");
         assertThat(south.volume("db").layers().snapshotNamed("monday").orElseThrow().below())
                 .isEmpty();
+    }
+
+    @Test
+    void aSnapshotQuotaStopsSnapshotsButNoPoints() {
+        north.ok("POST", "projects", "{'name': 'acme', 'quotas': {'snapshots': 2}}");
+        south.ok("POST", "projects", "{'name': 'acme', 'quotas': {'snapshots': 1}}");
+        create("acme:db");
+        snapshot(north, "acme:db", "first");
+        snapshot(north, "acme:db", "second");
+        north.ok("PUT", SHOP, "{'volumes': ['acme:db'], 'snapshots': true}");
+        settle();
+        sync(north);
+        assertThat(north.status().path("pendingPoints")).isEmpty();
+        assertThat(snapshots(south, "acme:db")).containsExactly("first");
+        for (MirrorSide side : List.of(north, south)) {
+            assertThat(side.health("MIRROR_INCOMPLETE"))
+                    .singleElement()
+                    .asString()
+                    .contains("second", "quota");
+        }
+
+        south.ok("PUT", "projects/acme/quotas", "{'snapshots': 10}");
+        pass(Duration.ofHours(1));
+        assertThat(snapshots(south, "acme:db")).containsExactly("first", "second");
+        assertThat(south.health("MIRROR_INCOMPLETE")).isEmpty();
     }
 }

@@ -288,4 +288,24 @@ class MirrorProtectionTest extends MirrorPair {
         assertThat(north.health("MIRROR")).isEmpty();
         assertThat(south.health("MIRROR")).isEmpty();
     }
+
+    @Test
+    void aSnapshotQuotaBlocksNoStepOfAMirror() {
+        for (MirrorSide side : List.of(north, south)) {
+            side.ok("POST", "projects", "{'name': 'acme', 'quotas': {'snapshots': 0}}");
+        }
+        create("acme:db");
+        mirror("acme:db");
+        assertThat(south.status().path("state").asString()).isEqualTo("ok");
+        String kept = north.volume("acme:db").layers().snapshots().lastEntry().getValue().name();
+        north.ok("PATCH", "volumes/acme:db/snapshots/" + kept, "{'isProtected': true}");
+        south.ok("POST", SHOP + "/promote?force=true", "");
+        north.ok("POST", SHOP + "/resync", "");
+        for (int point = 0; point < 4; point++) {
+            sync(south);
+            assertThat(south.status().path("pendingPoints")).isEmpty();
+        }
+        failOver(south);
+        assertThat(north.status().path("role").asString()).isEqualTo("source");
+    }
 }

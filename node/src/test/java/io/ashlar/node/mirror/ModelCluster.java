@@ -57,7 +57,7 @@ final class ModelCluster {
     }
 
     static ProjectAmounts quotas(long snapshots) {
-        return new ProjectAmounts(Long.MAX_VALUE, Long.MAX_VALUE, snapshots + 1000, Long.MAX_VALUE);
+        return new ProjectAmounts(Long.MAX_VALUE, Long.MAX_VALUE, snapshots, Long.MAX_VALUE);
     }
 
     /** What the peer's API would answer now. */
