@@ -9,7 +9,9 @@
 - name: Create or change the policy
   vars:
     wanted: "{{ lookup('ansible.builtin.template', 'backup_policy.json.j2', convert_data=false) | from_json }}"
-    found: "{{ {'labels': [], 'project': '', 'volumes': [], 'lostVolumes': []} | combine(ashlar_volumes_found.json) }}"
+    found: >-
+      {{ {'labels': [], 'project': '', 'volumes': [], 'selectedVolumes': [], 'lostVolumes': []}
+         | combine(ashlar_volumes_found.json | dict2items | rejectattr('value', 'none') | items2dict) }}
     present: "{{ found | combine({'volumes': found.volumes | sort}) }}"
     request:
       what: Set backup policy {{ policy.name }}
@@ -20,4 +22,4 @@
   # Naming the volumes again clears the lost ones, except those that a selection has beyond the limit.
   when: >-
     present | combine(wanted) != present
-    or (present.lostVolumes and present.volumes | length + present.selectedVolumes | default([]) | length < 256)
+    or (present.lostVolumes and present.volumes | length + present.selectedVolumes | length < 256)

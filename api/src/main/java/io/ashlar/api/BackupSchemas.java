@@ -103,7 +103,7 @@ public final class BackupSchemas {
             @Nullable String project,
             @Nullable Boolean forgetLost) {}
 
-    /** A policy and its progress. The fields after {@code repositoryBytes} are absent if empty. */
+    /** A policy and its progress. The fields after {@code repositoryBytes} are null if empty. */
     public record BackupPolicy(
             String name,
             String repository,

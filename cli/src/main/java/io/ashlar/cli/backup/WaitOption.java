@@ -100,6 +100,7 @@ final class WaitOption {
     /** Prints new volumes, after they are filled if that is wanted. */
     void forFills(Connection connection, JsonNode json, Supplier<List<BackupSchemas.Fill>> fills) {
         json.findValuesAsString("warning").stream()
+                .filter(warning -> !warning.isEmpty())
                 .distinct()
                 .forEach(warning -> connection.warn(PrintableText.escape(warning)));
         if (isWanted) {
