@@ -342,6 +342,7 @@ final class BackupIT {
         shell.run("ashlar backup prune freed --yes");
         assertThat(shell.run("ashlar backup list freed")).doesNotContain(series + "-1");
 
+        shell.run("ashlar snapshot delete freed@backup-" + series + "-3 --yes");
         shell.run("ashlar volume delete freed --now --yes");
         shell.awaitCondition("VOLUME_NOT_BACKED_UP", true);
         shell.run("ashlar backup restore freed freed --wait");
