@@ -5,6 +5,7 @@
   :progress-timeout-seconds and :analysis-timeout-seconds override the defaults below."
   (:require [ashlar.chaos.calls :as calls]
             [ashlar.chaos.checker.admin :as admin]
+            [ashlar.chaos.checker.clone :as clone]
             [ashlar.chaos.checker.durability :as durability]
             [ashlar.chaos.checker.handover :as handover]
             [ashlar.chaos.checker.logs :as logs]
@@ -76,6 +77,7 @@
       (:cached workloads) (conj [:durability #(durability/check (:cached workloads) faults)])
       transfers (conj [:transfers #(transfer/check transfers)])
       snapshots (conj [:snapshots #(snapshot/check snapshots)])
+      (:clone workloads) (conj [:clones #(clone/check (:clone workloads))])
       administration (conj [:administration #(admin/check administration)])
       handovers (conj [:handovers #(handover/check handovers)]))))
 

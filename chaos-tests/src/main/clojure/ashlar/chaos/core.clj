@@ -20,6 +20,7 @@
             [ashlar.chaos.splits :as splits]
             [ashlar.chaos.workload.admin :as admin]
             [ashlar.chaos.workload.cached :as cached]
+            [ashlar.chaos.workload.clone :as clone]
             [ashlar.chaos.workload.handover :as handover]
             [ashlar.chaos.workload.large :as large]
             [ashlar.chaos.workload.register :as register]
@@ -29,7 +30,8 @@
 
 (def workloads
   (array-map :register register/open :transfer transfer/open :snapshot snapshot/open
-             :admin admin/open :handover handover/open :large large/open :cached cached/open))
+             :admin admin/open :handover handover/open :large large/open :cached cached/open
+             :clone clone/open))
 
 (defn- process [{:keys [recorder]} workload host]
   (history/process recorder (merge {:workload workload} (some-> host client/attributes))))

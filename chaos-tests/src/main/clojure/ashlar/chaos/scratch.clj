@@ -1,5 +1,5 @@
 (ns ashlar.chaos.scratch
-  "The volumes and hosts of a run. Their names have a random prefix, and only the run's own hosts
+  "The volumes, hosts and pools of a run. Their names have a random prefix, and only the run's own hosts
   see its volumes. Nothing else in the cluster is changed or deleted."
   (:require [ashlar.chaos.cluster :as cluster]
             [ashlar.chaos.concurrent :as concurrent]
@@ -24,6 +24,11 @@
   (change! scratch :post "/v1/volumes"
            (cond-> (assoc settings :name (qualified scratch short-name))
              (seq pools) (assoc :pool (nth pools (mod (swap! created inc) (count pools)))))))
+
+(defn create-pool!
+  "Returns the name of a new pool with two placement groups."
+  [scratch short-name]
+  (:name (change! scratch :post "/v1/pools" {:name (qualified scratch short-name) :placementGroups 2})))
 
 (defn create-encrypted-volume!
   "Like `create-volume!`. The volume is not encrypted if the cluster has no key, which is reported."
@@ -73,13 +78,15 @@
                      (volume-deletion-path volume))]
       path)
     (for [host (own scratch node "/v1/hosts" (map #(host-prefix scratch %) [:iscsi :nvme]))]
-      (str "/v1/hosts/" (:name host))))))
+      (str "/v1/hosts/" (:name host)))
+    (for [pool (own scratch node "/v1/pools" [(:prefix scratch)])]
+      (str "/v1/pools/" (:name pool))))))
 
 (defn delete-all!
   "Throws if something is left after two minutes."
   [{:keys [cluster prefix] :as scratch}]
   (concurrent/wait-for
-   (str "the deletion of the volumes and hosts named " prefix "*; delete them by hand") 120
+   (str "the deletion of the volumes, hosts and pools named " prefix "*; delete them by hand") 120
    (fn []
      (let [node (rand-nth (vec (cluster/nodes cluster)))]
        (try
