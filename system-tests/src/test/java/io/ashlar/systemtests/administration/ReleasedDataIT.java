@@ -29,8 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Clusters that released versions have written open whole, also after all nodes died right behind
- * the first start, and after a split. The data lies beside the repository; without it there is
- * nothing to test.
+ * the first start, and after a split. Their backups restore. The data lies beside the repository;
+ * without it there is nothing to test.
  */
 @Order(20)
 @Tag("needs.zstd")
@@ -74,8 +74,7 @@ final class ReleasedDataIT {
 
     private static void check(Path version, Scenario scenario) throws Exception {
         System.out.println("data of " + version.getFileName());
-        JsonNode expected =
-                JsonMapper.builder().build().readTree(version.resolve("contents.json").toFile());
+        JsonNode expected = json(version.resolve("contents.json"));
         String first = expected.path("address").asString();
         int dot = first.lastIndexOf('.') + 1;
         DevCluster.Site site =
@@ -83,27 +82,77 @@ final class ReleasedDataIT {
                         List.of(), first.substring(0, dot), Integer.parseInt(first.substring(dot)));
         Path directory =
                 Path.of(System.getProperty("ashlar.target"), "released-" + version.getFileName());
-        Files.createDirectories(directory);
-        String unpack = "zstd -q -d --long=27 -c \"$0\" | tar -C \"$1\" -xf -";
-        Program.run(
-                        UNPACK_TIMEOUT,
-                        "sh",
-                        "-c",
-                        unpack,
-                        version.resolve("cluster.tar.zst").toString(),
-                        directory.toString())
-                .orThrow();
+        unpack(version.resolve("cluster.tar.zst"), directory);
         DevCluster cluster = new DevCluster(HOME, directory, site, 0, List.of(), Map.of());
         try {
             cluster.start();
             assertRecords(cluster, expected);
             assertContents(cluster, expected.path("sha256"));
             scenario.run(cluster, expected.path("sha256"));
+            if (Files.exists(version.resolve("backups.json"))) {
+                restoreBackups(cluster, version);
+            }
         } catch (Exception | AssertionError failure) {
             System.out.println(cluster.logTails());
             throw failure;
         } finally {
             cluster.destroy();
+        }
+    }
+
+    private static JsonNode json(Path file) {
+        return JsonMapper.builder().build().readTree(file.toFile());
+    }
+
+    private static void unpack(Path archive, Path directory) throws Exception {
+        Files.createDirectories(directory);
+        String script = "zstd -q -d --long=27 -c \"$0\" | tar -C \"$1\" -xf -";
+        Program.run(UNPACK_TIMEOUT, "sh", "-c", script, archive.toString(), directory.toString())
+                .orThrow();
+    }
+
+    /** Extracts each volume of the newest backup, and restores all of them into the cluster. */
+    private static void restoreBackups(DevCluster cluster, Path version) throws Exception {
+        Path directory = cluster.directory().resolve("released-backups");
+        unpack(version.resolve("backups.tar.zst"), directory);
+        String repository = directory.resolve("repository").toString();
+        String key = directory.resolve("test.key").toString();
+        cluster.ashlar(1, "backup", "repository", "add", "released", repository, "--key-file", key)
+                .orThrow();
+        cluster.ashlar(
+                        1,
+                        "backup",
+                        "restore",
+                        "released",
+                        "nightly",
+                        "--suffix",
+                        ".restored",
+                        "--wait")
+                .orThrow();
+        JsonNode digests = json(version.resolve("backups.json"));
+        assertThat(digests).isNotEmpty();
+        for (var volume : digests.properties()) {
+            String name = volume.getKey();
+            Path image = directory.resolve(name + ".img");
+            Program.run(
+                            UNPACK_TIMEOUT,
+                            HOME.resolve("bin/ashlar").toString(),
+                            "backup",
+                            "extract",
+                            repository,
+                            "nightly",
+                            image.toString(),
+                            "--volume",
+                            name,
+                            "--key-file",
+                            key)
+                    .orThrow();
+            assertThat(sha256(image))
+                    .as("the extract of " + name)
+                    .isEqualTo(volume.getValue().asString());
+            assertThat(ImageDigest.of(cluster.api(2), name + ".restored"))
+                    .as("the restore of " + name)
+                    .isEqualTo(volume.getValue().asString());
         }
     }
 
