@@ -45,6 +45,9 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <skipITs>${system.tests.skip}</skipITs>
+          <!-- Starts the JVM in a network namespace without a default route. -->
+          <jvm>${project.basedir}/src/test/isolated/bin/java</jvm>
+          <environmentVariables><JAVA_HOME>${java.home}</JAVA_HOME></environmentVariables>
           <argLine>${argLine} ${ashlar.jvm.flags} ${ashlar.test.flags} -Xmx${system.tests.heap}</argLine>
           <systemPropertyVariables>
             <ashlar.home>${project.basedir}/..</ashlar.home>

@@ -1,6 +1,7 @@
 package io.ashlar.systemtests.deploy;
 
 import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.TestNetworks;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.kernel.AuthenticatingHost;
 import io.ashlar.systemtests.kernel.GuestImage;
@@ -47,6 +48,7 @@ final class Servers implements AutoCloseable {
 
     /** Makes the network and an SSH key. */
     void prepare() throws IOException, InterruptedException {
+        TestNetworks.requireNoDefaultRoute();
         run(SCRIPTS.resolve("build").toString(), image.toString());
         run("rm", "-rf", "--one-file-system", directory.toString());
         Files.createDirectories(directory);
@@ -57,7 +59,6 @@ final class Servers implements AutoCloseable {
         String link = "ashd" + ProcessHandle.current().pid();
         ip("link add " + link + " type veth peer name test netns " + SWITCH);
         ip("-n " + SWITCH + " link set test master bridge0 up");
-        // Only as wide as the servers' addresses: this route applies to the whole machine.
         ip("addr add " + NETWORK + "1/27 dev " + link);
         ip("link set " + link + " up");
     }

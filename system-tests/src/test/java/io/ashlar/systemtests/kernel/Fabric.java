@@ -2,6 +2,7 @@ package io.ashlar.systemtests.kernel;
 
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.TestNetworks;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -36,6 +37,7 @@ final class Fabric implements AutoCloseable {
     private final String link = "ash" + ProcessHandle.current().pid();
 
     Fabric() throws IOException, InterruptedException {
+        TestNetworks.requireNoDefaultRoute();
         removeLeftovers();
         try {
             ip("netns add " + namespace);
