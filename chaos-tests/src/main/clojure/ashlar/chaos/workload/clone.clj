@@ -34,7 +34,8 @@
         write (fn [volume]
                 {:f :write-block :volume volume :value (swap! counter inc)
                  :block (nth used-blocks (.nextInt random (count used-blocks)))})
-        read (fn [volume] {:f :read-volume :volume volume})]
+        read (fn [volume] {:f :read-volume :volume volume})
+        remove-snapshot (fn [name] {:f :remove-snapshot :volume source :name name})]
     [{:f :create-volume :volume source} {:f :attach :volume source}
      (write source) (write source) {:f :take-snapshot :volume source :name "first"} (write source)
      {:f :clone :volume clone :source source} {:f :attach :volume clone}
@@ -43,7 +44,9 @@
      {:f :roll-back :volume source :name "first"} (read source) (write source)
      {:f :move-pool :volume source} (write source) {:f :await-job :volume source}
      (read source) (read clone)
-     {:f :remove-volume :volume clone} {:f :remove-volume :volume source}]))
+     {:f :remove-volume :volume clone}
+     (remove-snapshot "replaced") (remove-snapshot "later") (remove-snapshot "first")
+     {:f :remove-volume :volume source}]))
 
 (defn- request
   "The method, path and body of a step, and the errors that mean that an earlier attempt succeeded."
@@ -56,6 +59,7 @@
     :roll-back [:post (str (scratch/snapshot-path volume name) "/rollback") {:keep "replaced"} #{"exists"}]
     :flatten [:post "/v1/jobs" {:kind "FLATTEN" :volume volume} #{"exists" "invalid"}]
     :move-pool [:post "/v1/jobs" {:kind "MOVE_POOL" :volume volume :pool pool} #{"exists" "invalid"}]
+    :remove-snapshot [:delete (scratch/snapshot-path volume name) nil #{"not_found"}]
     :remove-volume [:delete (scratch/volume-deletion-path volume) nil #{"not_found"}]))
 
 (defn- administer! [{:keys [cluster] :as state} random step]
