@@ -105,6 +105,8 @@ final class ReleasedDataIT {
     }
 
     private static void unpack(Path archive, Path directory) throws Exception {
+        // An interrupted run leaves files that would mix with the archive's.
+        Program.run(UNPACK_TIMEOUT, "rm", "-rf", directory.toString()).orThrow();
         Files.createDirectories(directory);
         String script = "zstd -q -d --long=27 -c \"$0\" | tar -C \"$1\" -xf -";
         Program.run(UNPACK_TIMEOUT, "sh", "-c", script, archive.toString(), directory.toString())
