@@ -27,7 +27,7 @@ public final class Series {
     static final String DAMAGED = "damaged";
     static final String PINS = "pins";
 
-    /** The contents of a mark that a verification may remove. A listing tells it by its size. */
+    /** A damage mark that a verification may remove. Listings identify it by its size. */
     private static final byte[] UNREADABLE = "unreadable\n".getBytes(StandardCharsets.US_ASCII);
 
     /** The mark of a pack that authenticates, and differs from the snapshot. */

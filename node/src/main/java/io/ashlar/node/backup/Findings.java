@@ -55,7 +55,7 @@ final class Findings {
         return runs;
     }
 
-    /** Those of the runs that cannot be restored, although nobody has deleted them. */
+    /** The given runs that cannot be restored and were not deliberately deleted. */
     static SortedSet<Long> lostRuns(Series series, Set<Long> runs) {
         SortedSet<Long> lost = new TreeSet<>(runs);
         series.history()
