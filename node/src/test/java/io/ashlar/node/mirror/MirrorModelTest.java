@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * clusters start at format version 2, and are upgraded one by one.
  */
 class MirrorModelTest {
-    private static final int SEEDS = Integer.getInteger("mirror.seeds", 30);
+    private static final int SEEDS = Integer.getInteger("mirror.seeds", 60);
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
