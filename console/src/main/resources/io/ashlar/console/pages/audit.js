@@ -4,9 +4,9 @@
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
 import { Table } from "../components/table.js";
+import { loaded, pageHeading, stateBadge } from "../components/widgets.js";
 import { capitalized, time } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
-import { loaded, pageHeading, stateBadge } from "../components/widgets.js";
 
 /** All that the cluster keeps, so that a search misses nothing. */
 const ENTRIES_MAX = 6144;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Protects other machines from a client that outlives its test network. */
 @Tag("needs.root")
 @Tag("needs.iproute2")
-final class TestNetworkIT {
+final class IsolatedNetworkIT {
     @Test
     void anAddressIsUnreachableOnceItsNetworkIsGone() throws Exception {
         InetAddress address;
