@@ -7,11 +7,13 @@ import io.ashlar.backup.store.StorageException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
@@ -23,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -66,7 +69,53 @@ public final class Catalog {
      * @param patience after which a series counts as unreadable
      */
     public List<SeriesContents> all(Duration patience) {
-        return read(seriesIds(""), patience, _ -> {});
+        return read(seriesIds(""), patience, _ -> {}).stream()
+                .filter(series -> !isEmptyDirectory(series))
+                .toList();
+    }
+
+    /** Some servers keep listing a directory after its last object is deleted. */
+    private boolean isEmptyDirectory(SeriesContents series) {
+        return series.policy() == null
+                && series.problem() == null
+                && repository.series(series.id()).list(Series.PACKS).isEmpty();
+    }
+
+    /**
+     * The other series of the same policy and volumes, ordered by the text of their ids. A policy
+     * of the same name on an unrelated cluster has other volumes.
+     */
+    public List<UUID> related(UUID series, Manifest newest, Duration patience) {
+        List<UUID> candidates = new ArrayList<>(candidates(newest.policy(), index()));
+        candidates.remove(series);
+        Set<UUID> volumes = identities(newest);
+        return read(candidates, patience, _ -> {}).stream()
+                .filter(other -> newest.policy().equals(other.policy()))
+                .map(SeriesContents::id)
+                .filter(id ->
+                        repository
+                                .series(id)
+                                .history()
+                                .newest()
+                                .filter(other ->
+                                        !Collections.disjoint(
+                                                volumes, identities(other.manifest())))
+                                .isPresent())
+                .toList();
+    }
+
+    private static Set<UUID> identities(Manifest manifest) {
+        return manifest.volumes().stream()
+                .map(volume -> volume.settings().identity())
+                .collect(Collectors.toSet());
+    }
+
+    /** The series that the index names for this policy, and those that it lacks. */
+    private List<UUID> candidates(String policy, Map<UUID, String> index) {
+        String tag = key.tagOf(policy);
+        return seriesIds("").stream()
+                .filter(id -> index.getOrDefault(id, tag).equals(tag))
+                .toList();
     }
 
     /** The retained backups of these series, oldest first. */
@@ -116,15 +165,11 @@ public final class Catalog {
 
     private Found byPolicy(String name, Duration patience, boolean mayIndex) {
         Map<UUID, String> index = index();
-        String tag = key.tagOf(name);
-        List<UUID> candidates =
-                seriesIds("").stream()
-                        .filter(id -> index.getOrDefault(id, tag).equals(tag))
-                        .toList();
+
         List<SeriesContents> matching = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
         for (SeriesContents series :
-                read(candidates, patience, mayIndex ? indexer(index) : _ -> {})) {
+                read(candidates(name, index), patience, mayIndex ? indexer(index) : _ -> {})) {
             if (name.equals(series.policy()) || index.containsKey(series.id())) {
                 if (!series.backups().isEmpty() || series.problem() != null) {
                     matching.add(series);

@@ -164,6 +164,13 @@ public final class Inventory {
         return damagedRuns;
     }
 
+    /** The damaged backups that the repository does not mark as such yet. */
+    public SortedSet<Long> unmarkedDamagedRuns() {
+        SortedSet<Long> unmarked = new TreeSet<>(damagedRuns);
+        unmarked.removeAll(listing.damaged());
+        return unmarked;
+    }
+
     /** Whether the newest backup has damage that another backup would repair. */
     public boolean needsRepair() {
         return damagedPacks.stream()

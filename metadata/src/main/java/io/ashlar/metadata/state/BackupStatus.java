@@ -74,7 +74,8 @@ public record BackupStatus(
      * A verification yields to backups, and continues after them.
      *
      * @param isOpen whether one is requested or incomplete
-     * @param cursor the last pack that it has checked; empty for none
+     * @param cursor the last pack that it has checked, with its series if that is a former one;
+     *     empty for none
      * @param doneMillis when the last one completed; 0 for never
      */
     public record Verification(boolean isOpen, String cursor, long doneMillis) {

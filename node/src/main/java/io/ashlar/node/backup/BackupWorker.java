@@ -10,7 +10,6 @@ import io.ashlar.backup.Retention;
 import io.ashlar.backup.Series;
 import io.ashlar.backup.SeriesTakenException;
 import io.ashlar.backup.SnapshotSource;
-import io.ashlar.backup.Verifier;
 import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.format.ObjectId;
 import io.ashlar.backup.store.StorageException;
@@ -120,11 +119,13 @@ final class BackupWorker implements Runnable {
                 }
                 case PRUNE -> prune(repository, series, Objects.requireNonNull(newest));
                 case VERIFY ->
-                        verify(
-                                policy,
-                                repository,
-                                series,
-                                Objects.requireNonNull(newest).manifest());
+                        new PolicyVerification(
+                                        assignment,
+                                        repository,
+                                        pacer,
+                                        this::isReportDue,
+                                        context.clock())
+                                .run(series, Objects.requireNonNull(newest).manifest());
             }
         } catch (SeriesTakenException e) {
             assignment.policy();
@@ -150,7 +151,8 @@ final class BackupWorker implements Runnable {
             assignment.update(next -> {
                 end(next);
                 next.damagedRuns = Findings.bounded(lost);
-                next.verification = verified();
+                next.verification =
+                        new BackupStatus.Verification(false, "", context.clock().millis());
             });
         } else {
             beginSeries(lost, !isVerifying && status.verification().isOpen());
@@ -344,52 +346,5 @@ final class BackupWorker implements Runnable {
     private static void end(BackupStatus.Draft next) {
         next.task = Optional.empty();
         next.error = "";
-    }
-
-    private BackupStatus.Verification verified() {
-        return new BackupStatus.Verification(false, "", context.clock().millis());
-    }
-
-    private void verify(
-            BackupPolicy policy, Repository repository, Series series, Manifest newest) {
-        Verifier verifier = new Verifier(series);
-        Inventory inventory = Inventory.of(series, newest);
-        long total = inventory.bytes();
-        BackupStatus.Verification begun = policy.status().verification();
-        Optional<ObjectId> cursor = ObjectId.parse(begun.cursor());
-        long done = 0;
-        for (var pack : inventory.packs().entrySet()) {
-            done += pack.getValue();
-            if (cursor.isPresent() && pack.getKey().compareTo(cursor.get()) <= 0) {
-                continue;
-            }
-            assignment.policy();
-            pacer.accept(pack.getValue());
-            if (!verifier.verify(pack.getKey(), pack.getValue())) {
-                LOG.warn("pack {} of backup policy {} is damaged", pack.getKey(), policy.name());
-            }
-            long position = done;
-            if (isReportDue()) {
-                assignment.update(next -> {
-                    next.task =
-                            next.task.map(task -> task.advanced(position, total).withoutFailures());
-                    next.verification =
-                            new BackupStatus.Verification(
-                                    true, pack.getKey().toString(), begun.doneMillis());
-                });
-            }
-        }
-        Inventory after = verifier.finish(newest);
-        SortedSet<String> stillLost =
-                Findings.stillLost(repository, policy.status().ledger().lostBackups());
-        assignment.update(next -> {
-            end(next);
-            Findings.record(next, after);
-            SortedSet<String> lost = new TreeSet<>(next.ledger.lostBackups());
-            lost.retainAll(stillLost);
-            next.ledger = next.ledger.withLost(lost);
-            next.verification = verified();
-            next.isRequested |= after.needsRepair();
-        });
     }
 }

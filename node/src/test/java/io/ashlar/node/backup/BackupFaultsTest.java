@@ -7,10 +7,12 @@ import io.ashlar.backup.Backup;
 import io.ashlar.backup.SalvagingImage;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.BackupStatus;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -240,6 +242,48 @@ class BackupFaultsTest {
         cluster.verify();
         assertThat(cluster.status().damagedRuns()).isEmpty();
         assertThat(site.assertAllRestore()).containsExactly(ids.get(2));
+    }
+
+    @Test
+    void aVerificationReportsDamageInAFormerSeriesOnce() {
+        ModelCluster older = cluster.copy();
+        String former = cluster.backUp();
+        String pack = store.names("/packs/").getFirst();
+        byte[] intact = store.objects.get(pack);
+        older.backUp();
+        store.corrupt(pack);
+
+        older.verify();
+        assertThat(site.find(former).isDamaged()).isTrue();
+        assertThat(older.status().ledger().lostBackups()).containsExactly(former);
+
+        ModelCluster forgetful = older.copy();
+        forgetful.request(next -> next.ledger = next.ledger.withLost(new TreeSet<>()));
+        forgetful.verify();
+        assertThat(forgetful.status().ledger().lostBackups()).isEmpty();
+
+        store.objects.put(pack, intact);
+        older.verify();
+        assertThat(older.status().ledger().lostBackups()).isEmpty();
+        assertThat(site.find(former).isDamaged()).isFalse();
+    }
+
+    @Test
+    void aVerificationContinuesInAFormerSeriesAfterItsCursor() {
+        ModelCluster older = cluster.copy();
+        cluster.backUp();
+        List<String> packs = store.names("/packs/");
+        older.backUp();
+        String cursor =
+                Backup.id(cluster.status().series()) + "/" + packs.getFirst().replaceAll(".*/", "");
+        older.request(next -> next.verification = new BackupStatus.Verification(true, cursor, 0));
+        older.client.read.clear();
+
+        assertThat(older.settle()).isTrue();
+
+        assertThat(older.client.read.stream().filter(name -> name.contains("/packs/")))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(packs.subList(1, packs.size()));
     }
 
     @Test

@@ -345,9 +345,7 @@ class BackupModelTest {
             cluster.verify();
             site.assertRestores(site.find(cluster.lastId()));
             site.backups().stream()
-                    .filter(backup ->
-                            backup.series().equals(cluster.status().series())
-                                    && !backup.isDamaged())
+                    .filter(backup -> !backup.isDamaged())
                     .forEach(site::assertRestores);
             check();
         }
