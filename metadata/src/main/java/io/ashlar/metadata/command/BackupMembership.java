@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * From format version 3 on, a policy remembers the names of its volumes that are deleted or
@@ -31,11 +32,21 @@ final class BackupMembership {
         }
         SortedMap<VolumeId, ExternalBase> newBases =
                 after.backups().bases().tailMap(new VolumeId(before.nextVolumeId()));
+        List<VolumeId> unnamed =
+                after.volumeTable().changedSince(before.volumeTable()).stream()
+                        .filter(id ->
+                                hasLostName(before.volumes().get(id), after.volumes().get(id)))
+                        .toList();
+        if (unnamed.isEmpty() && newBases.isEmpty()) {
+            return after;
+        }
         BackupBook book = after.backups();
         for (BackupPolicy policy : after.backups().policies().values()) {
             BackupPolicy former = before.backups().policies().get(policy.name());
             BackupPolicy next =
-                    former == null ? policy : withChangedNames(former, policy, before, after);
+                    former == null
+                            ? policy
+                            : withChangedNames(former, policy, unnamed, before, after);
             for (var base : newBases.entrySet()) {
                 VolumeRecord volume = VolumeRules.present(after, base.getKey());
                 if (base.getValue() instanceof ExternalBase.OfBackup backup
@@ -50,17 +61,24 @@ final class BackupMembership {
         return book.equals(after.backups()) ? after : after.withBackups(book);
     }
 
+    private static boolean hasLostName(@Nullable VolumeRecord former, @Nullable VolumeRecord now) {
+        return former != null
+                && (now == null || now.isDeleted() || !now.name().equals(former.name()));
+    }
+
     private static BackupPolicy withChangedNames(
-            BackupPolicy former, BackupPolicy policy, ControlState before, ControlState after) {
+            BackupPolicy former,
+            BackupPolicy policy,
+            List<VolumeId> unnamed,
+            ControlState before,
+            ControlState after) {
         List<String> deleted = new ArrayList<>();
         List<String> renamed = new ArrayList<>();
-        for (VolumeId id : former.volumes()) {
-            String name = VolumeRules.present(before, id).name();
-            VolumeRecord now = after.volumes().get(id);
-            if (now == null || now.isDeleted()) {
-                deleted.add(name);
-            } else if (!now.name().equals(name)) {
-                renamed.add(name);
+        for (VolumeId id : unnamed) {
+            if (former.volumes().contains(id)) {
+                VolumeRecord now = after.volumes().get(id);
+                (now == null || now.isDeleted() ? deleted : renamed)
+                        .add(VolumeRules.present(before, id).name());
             }
         }
         if (deleted.isEmpty() && renamed.isEmpty()) {

@@ -7,7 +7,9 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.MirrorAttributes;
 import io.ashlar.metadata.state.MirrorPoint;
+import io.ashlar.metadata.state.SortedMaps;
 import io.ashlar.metadata.state.VolumeRecord;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps other commands from breaking a mirror; see {@link Constraints}. */
@@ -20,23 +22,22 @@ final class MirrorConstraints {
         if (before.mirrors() != after.mirrors()) {
             return null;
         }
-        for (var each : before.mirrors().byVolume().entrySet()) {
-            VolumeId id = each.getKey();
+        SortedSet<VolumeId> changed = after.volumeTable().changedSince(before.volumeTable());
+        changed.addAll(
+                SortedMaps.changedKeys(before.imports().running(), after.imports().running()));
+        for (VolumeId id : changed) {
+            Mirror mirror = before.mirrors().byVolume().get(id);
             VolumeRecord former = before.volumes().get(id);
             VolumeRecord now = after.volumes().get(id);
             boolean hasOtherImport =
                     before.imports().running().get(id) != after.imports().running().get(id);
             // A project's view lacks the volumes of other projects.
-            if (former != null && (former != now || hasOtherImport)) {
-                String problem = problem(each.getValue(), former, now, hasOtherImport);
+            if (mirror != null && former != null && (former != now || hasOtherImport)) {
+                String problem = problem(mirror, former, now, hasOtherImport);
                 if (problem != null) {
                     return step.rejected(
                             Reason.IN_USE,
-                            "volume "
-                                    + former.name()
-                                    + " is in mirror "
-                                    + each.getValue().name()
-                                    + problem);
+                            "volume " + former.name() + " is in mirror " + mirror.name() + problem);
                 }
             }
         }
