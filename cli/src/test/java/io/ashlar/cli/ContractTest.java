@@ -107,7 +107,7 @@ class ContractTest {
         } else if (path.matches("/v1/volumes/[^/]+")) {
             answer = "{\"mappings\": []}";
         } else if (path.equals("/v1/recovery/backup")) {
-            answer = "{\"contents\": \"\", \"current\": true}";
+            answer = "{\"contents\": \"c3RhdGU=\", \"current\": true}";
         } else if (path.equals("/v1/mirrors")) {
             answer =
                     """
