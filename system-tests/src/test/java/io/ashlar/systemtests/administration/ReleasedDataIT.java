@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -46,19 +48,20 @@ final class ReleasedDataIT {
         void run(DevCluster cluster, JsonNode digests) throws Exception;
     }
 
-    @Test
-    void whatReleasedVersionsStoredIsThere() throws Exception {
-        checkEachRelease(ReleasedDataIT::assertExport);
+    /**
+     * The oldest data passes through every migration, and the newest is what users upgrade from.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"add8f14", "612d197"})
+    void whatReleasedVersionsStoredIsThere(String release) throws Exception {
+        assumeReleasedData();
+        check(RELEASED.resolve(release), ReleasedDataIT::assertExport);
     }
 
     @Test
     @Tag("volumes")
     void releasedDataSurvivesACrashAndASplit() throws Exception {
-        checkEachRelease(ReleasedDataIT::crashAndSplit);
-    }
-
-    private static void checkEachRelease(Scenario scenario) throws Exception {
-        Assumptions.assumeTrue(Files.isDirectory(RELEASED), "there is no " + RELEASED);
+        assumeReleasedData();
         List<Path> versions;
         try (Stream<Path> all = Files.list(RELEASED)) {
             versions =
@@ -68,8 +71,17 @@ final class ReleasedDataIT {
         }
         assertThat(versions).isNotEmpty();
         for (Path version : versions) {
-            check(version, scenario);
+            check(
+                    version,
+                    (cluster, digests) -> {
+                        assertExport(cluster, digests);
+                        crashAndSplit(cluster, digests);
+                    });
         }
+    }
+
+    private static void assumeReleasedData() {
+        Assumptions.assumeTrue(Files.isDirectory(RELEASED), "there is no " + RELEASED);
     }
 
     private static void check(Path version, Scenario scenario) throws Exception {

@@ -39,6 +39,10 @@ final class Fabric implements AutoCloseable {
     Fabric() throws IOException, InterruptedException {
         TestNetworks.requireNoDefaultRoute();
         removeLeftovers();
+        if (Files.exists(Path.of("/run/netns", namespace))) {
+            throw new AssertionError(
+                    "this JVM already has a fabric; give the test an @Order before the tests that share a KernelLab");
+        }
         try {
             ip("netns add " + namespace);
             inside("link set lo up");

@@ -7,10 +7,12 @@ import io.ashlar.systemtests.load.LoadPlan;
 import io.ashlar.systemtests.load.VerifyingLoad;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The short security test of every run: the default setup serves hosts and refuses strangers. */
+@Order(62)
 final class SecureStartIT {
     @Test
     void nodesJoinByTokenAndReplicateOverTls(@TempDir Path root) throws Exception {
