@@ -11,6 +11,7 @@ import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.SpanJoins;
 import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.replication.ReplicationNode;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.workload.SimulatedHost;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class Convergence {
     private static final long SETTLING_NANOS = SimWorld.SECOND;
     private static final long POLL_NANOS = 20 * SimWorld.MILLI;
+
+    /** See docs/protocol.md, "Slow components". */
+    private static final long HOLD_DOWN_NANOS_MAX = 16 * 60 * SimWorld.SECOND;
 
     private final SimulatedCluster cluster;
 
@@ -121,14 +125,36 @@ final class Convergence {
 
     /** Waits for convergence, and fails if it exceeds the budget. */
     void await(long budgetNanos) {
-        if (!poll(this::isConverged, budgetNanos)) {
-            throw new Violation(
-                    "liveness",
-                    "not converged "
-                            + budgetNanos / SimWorld.SECOND
-                            + " s after everything had healed: "
-                            + describe());
+        if (poll(this::isConverged, budgetNanos)) {
+            return;
         }
+        // Latency spikes outlast the other faults. Under load they can make nodes slow, and those
+        // are rightly kept out of their groups.
+        if (cluster.network().hasSpikes() && hasSlowComponent()) {
+            cluster.network().endSpikes();
+            if (poll(() -> !hasSlowComponent(), HOLD_DOWN_NANOS_MAX + budgetNanos)
+                    && poll(this::isConverged, budgetNanos)) {
+                return;
+            }
+        }
+        throw new Violation(
+                "liveness",
+                "not converged "
+                        + budgetNanos / SimWorld.SECOND
+                        + " s after everything had healed: "
+                        + describe());
+    }
+
+    private boolean hasSlowComponent() {
+        for (SimNode node : cluster.simNodes()) {
+            SimNode.Life life = node.life();
+            if (life != null
+                    && life.program().groups() instanceof ReplicationNode groups
+                    && !groups.latencies().slowness().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** For a condition that is too expensive to be checked after every event. */

@@ -317,12 +317,11 @@ public final class SimulatedCluster
                         0));
     }
 
-    /**
-     * Makes the groups reclaim blocks overwritten since a pool move or a durability change opened a
-     * layer; they would otherwise take up to an hour.
+    /*     * Makes the groups reclaim blocks overwritten since a pool move, a durability change or a
+     * recovery opened a layer; they would otherwise take up to an hour.
      */
     void freezeForAMoment() {
-        if (options.load().changesPools() || options.cached()) {
+        if (options.load().changesPools() || options.cached() || options.operation().recovers()) {
             freeze("last");
             for (VolumeId volume : volumes) {
                 VolumeRecord record = log.newest().volumes().get(volume);

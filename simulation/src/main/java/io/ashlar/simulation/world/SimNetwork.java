@@ -48,6 +48,8 @@ public final class SimNetwork {
     private final SimWorld world;
     private final SimRandom random;
     private final Settings settings;
+    private boolean haveSpikesEnded;
+
     private final Map<NodeId, SimTransport> transports = new TreeMap<>();
     private final Set<Link> cuts = new HashSet<>();
     private final Map<NodeId, Long> deafSinceNanos = new TreeMap<>();
@@ -73,7 +75,13 @@ public final class SimNetwork {
 
     /** Whether a message is ever delayed far beyond the usual latency. */
     public boolean hasSpikes() {
-        return settings.spikeChance > 0;
+        return settings.spikeChance > 0 && !haveSpikesEnded;
+    }
+
+    /** From now on, all messages have the usual latency. */
+    public void endSpikes() {
+        world.trace("net: the latency spikes end");
+        haveSpikesEnded = true;
     }
 
     Settings settings() {
@@ -104,7 +112,7 @@ public final class SimNetwork {
     }
 
     long delay() {
-        if (random.chance(settings.spikeChance)) {
+        if (!haveSpikesEnded && random.chance(settings.spikeChance)) {
             return random.skewed(settings.delayNanosMax, settings.spikeNanosMax);
         }
         return random.between(settings.delayNanosMin, settings.delayNanosMax);
