@@ -89,7 +89,13 @@ final class MirrorAttributeRules {
         boolean isLimited =
                 !wanted.limits().isNone() || (previous != null && !previous.limits().isNone());
         if (isLimited && !wanted.limits().equals(edit.state().qos().of(id))) {
-            edit.tryState(edit.state().withQos(edit.state().qos().with(id, wanted.limits())));
+            // They count as an administrator's: the volume's project may only lower them.
+            Projects projects = edit.state().projects();
+            edit.tryState(
+                    edit.state()
+                            .withQos(edit.state().qos().with(id, wanted.limits()))
+                            .withProjects(
+                                    projects.with(projects.owners().withQosCeiling(id, null))));
         }
     }
 
