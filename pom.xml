@@ -30,6 +30,8 @@
     <module>nvmeof-frontend</module>
     <module>simulation</module>
     <module>console</module>
+    <module>control</module>
+    <module>http</module>
     <module>node</module>
     <module>cli</module>
     <module>integrations/csi</module>
@@ -115,6 +117,8 @@
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-iscsi-frontend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-nvmeof-frontend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-console</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-control</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-csi</artifactId><version>${project.version}</version></dependency>

@@ -3,10 +3,11 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.ashlar</groupId><artifactId>ashlar</artifactId><version>0.5.0-SNAPSHOT</version></parent>
   <artifactId>ashlar-test-support</artifactId>
-  <name>Ashlar: fuzzing and fakes for the tests of both front ends</name>
+  <name>Ashlar: fuzzing and fakes for the tests of several modules</name>
 
   <dependencies>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-common</artifactId></dependency>
+    <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-volume</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>runtime</scope></dependency>
   </dependencies>

@@ -9,7 +9,7 @@ import io.ashlar.cli.transfer.TestOva;
 import io.ashlar.common.Payload;
 import io.ashlar.common.stream.StreamHeader;
 import io.ashlar.common.stream.StreamWriter;
-import io.ashlar.node.api.Contract;
+import io.ashlar.http.contract.Contract;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

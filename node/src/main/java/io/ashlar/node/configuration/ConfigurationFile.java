@@ -2,6 +2,7 @@ package io.ashlar.node.configuration;
 
 import io.ashlar.chunkstore.QueuePolicy;
 import io.ashlar.common.ByteSize;
+import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.SavedText;
 import io.ashlar.metadata.state.Compression;

@@ -4,6 +4,7 @@ import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DiskParts;
 import io.ashlar.chunkstore.QueuePolicy;
 import io.ashlar.common.Clock;
+import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.NodeRecord;
@@ -205,4 +206,11 @@ public record NodeConfiguration(
             long memtableBytes,
             long blockCacheBytes,
             int deviceNearlyFullPercent) {}
+
+    public List<io.ashlar.metadata.engine.Voter> raftVoters() {
+        return voters.stream()
+                .map(voter ->
+                        new io.ashlar.metadata.engine.Voter(voter.node(), voter.raft().toString()))
+                .toList();
+    }
 }

@@ -11,7 +11,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Reason;
 import io.ashlar.node.OperatorException;
-import io.ashlar.node.api.local.LocalDevice;
+import io.ashlar.control.core.LocalDevice;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.devices.DeviceLayout.Action;
 import io.ashlar.node.identity.NodeDirectory;

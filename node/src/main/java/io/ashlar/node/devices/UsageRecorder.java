@@ -1,7 +1,7 @@
 package io.ashlar.node.devices;
 
 import io.ashlar.chunkstore.ChunkDevice;
-import io.ashlar.node.api.local.Growth;
+import io.ashlar.control.core.Growth;
 import io.ashlar.node.devices.UsageSamples.Sample;
 import java.io.IOException;
 import java.nio.file.Files;

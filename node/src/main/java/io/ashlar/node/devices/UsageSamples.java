@@ -1,6 +1,6 @@
 package io.ashlar.node.devices;
 
-import io.ashlar.node.api.local.Growth;
+import io.ashlar.control.core.Growth;
 import java.util.ArrayList;
 import java.util.List;
 

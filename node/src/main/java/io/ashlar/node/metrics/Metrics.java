@@ -4,6 +4,7 @@ import com.sun.management.ThreadMXBean;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.QueueActivity;
 import io.ashlar.common.ProcessId;
+import io.ashlar.control.health.VolumeMetrics;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.startup.NodeSecurity;

@@ -11,7 +11,7 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.node.OperatorException;
-import io.ashlar.node.configuration.HostPort;
+import io.ashlar.common.HostPort;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateBackup;
-import io.ashlar.node.api.local.LocalDevice;
+import io.ashlar.control.core.LocalDevice;
 import io.ashlar.node.configuration.NodeConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.ashlar.node.services;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.KeyFile;
 import io.ashlar.common.crypt.KeyFileException;
-import io.ashlar.node.api.local.LocalKeys;
+import io.ashlar.control.core.LocalKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.ashlar.node.services;
 
 import io.ashlar.common.LogMarkers;
-import io.ashlar.node.support.Diagnostics;
+import io.ashlar.http.support.Diagnostics;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

@@ -4,7 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.ashlar.chunkstore.DiskParts;
 import io.ashlar.iscsi.IscsiLimits;
 import io.ashlar.node.OperatorException;
-import io.ashlar.node.api.http.ApiServer;
+import io.ashlar.http.ApiServer;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.nvme.NvmeTargetConfig;
 import java.lang.management.ManagementFactory;

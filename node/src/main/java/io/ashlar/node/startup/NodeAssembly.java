@@ -6,6 +6,7 @@ import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Nonces;
 import io.ashlar.common.ProcessId;
@@ -13,6 +14,31 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.common.Reason;
 import io.ashlar.common.Shard;
 import io.ashlar.common.StageTimes;
+import io.ashlar.control.Operations;
+import io.ashlar.control.backups.BackupScheduler;
+import io.ashlar.control.backups.BackupWorkers;
+import io.ashlar.control.backups.BaseImages;
+import io.ashlar.control.backups.Repositories;
+import io.ashlar.control.checks.LocalChecks;
+import io.ashlar.control.checks.SlowChecks;
+import io.ashlar.control.contents.SnapshotContents;
+import io.ashlar.control.contents.TransferThrottle;
+import io.ashlar.control.core.ApiSecurity;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.Environment;
+import io.ashlar.control.core.Growth;
+import io.ashlar.control.core.ImportWriter;
+import io.ashlar.control.core.LocalDevice;
+import io.ashlar.control.core.LocalKeys;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.mirrors.MirrorWorkers;
+import io.ashlar.control.snapshots.SnapshotScheduler;
+import io.ashlar.control.volumes.OwnerBalancer;
+import io.ashlar.http.ApiServer;
+import io.ashlar.http.client.HttpPeerClient;
+import io.ashlar.http.client.HttpPeers;
+import io.ashlar.http.routes.AdminApi;
+import io.ashlar.http.support.Diagnostics;
 import io.ashlar.iscsi.IscsiLimits;
 import io.ashlar.iscsi.IscsiTarget;
 import io.ashlar.iscsi.IscsiTargetConfig;
@@ -31,50 +57,26 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.node.OperatorException;
-import io.ashlar.node.api.AdminApi;
-import io.ashlar.node.api.ApiSecurity;
-import io.ashlar.node.api.ControlAccess;
-import io.ashlar.node.api.HttpPeers;
-import io.ashlar.node.api.http.ApiServer;
-import io.ashlar.node.api.local.Growth;
-import io.ashlar.node.api.local.ImportWriter;
-import io.ashlar.node.api.local.LocalDevice;
-import io.ashlar.node.api.local.LocalKeys;
-import io.ashlar.node.api.local.LocalNode;
-import io.ashlar.node.api.snapshots.SnapshotContents;
-import io.ashlar.node.api.snapshots.TransferThrottle;
-import io.ashlar.node.backup.BackupScheduler;
-import io.ashlar.node.backup.BackupWorkers;
-import io.ashlar.node.backup.BaseImages;
-import io.ashlar.node.backup.Repositories;
-import io.ashlar.node.configuration.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.UcxSettings;
 import io.ashlar.node.devices.DeviceBalancer;
 import io.ashlar.node.devices.DeviceSet;
 import io.ashlar.node.devices.UsageRecorder;
-import io.ashlar.node.health.LocalChecks;
-import io.ashlar.node.health.SlowChecks;
 import io.ashlar.node.identity.BootId;
 import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.node.logging.PlacementLog;
 import io.ashlar.node.metrics.Metrics;
-import io.ashlar.node.mirror.MirrorWorkers;
 import io.ashlar.node.recovery.ControlPlaneStart;
 import io.ashlar.node.recovery.MetadataFiles;
 import io.ashlar.node.recovery.StateBackups;
 import io.ashlar.node.services.ImportHost;
 import io.ashlar.node.services.KeyRing;
 import io.ashlar.node.services.MetadataReserve;
-import io.ashlar.node.services.OwnerBalancer;
 import io.ashlar.node.services.RebuildMeter;
 import io.ashlar.node.services.ScrubProgress;
-import io.ashlar.node.services.SnapshotScheduler;
 import io.ashlar.node.services.SocketBuffers;
 import io.ashlar.node.services.StallDetector;
 import io.ashlar.node.services.StallWatchdog;
-import io.ashlar.node.support.BundleWriter;
-import io.ashlar.node.support.Diagnostics;
 import io.ashlar.nvme.NvmeTarget;
 import io.ashlar.nvme.NvmeTargetConfig;
 import io.ashlar.replication.PgRules;
@@ -141,7 +143,8 @@ public final class NodeAssembly implements AutoCloseable {
     private final NodeConfiguration configuration;
     private final Consumer<OperatorException> fatal;
     private final BootTimeClock clock = new BootTimeClock();
-    private final RandomSource random = RandomSource.system();
+    private final Environment env = Environment.system(clock);
+    private final RandomSource random = env.random();
 
     /** The started components, most recent first. */
     private final Deque<Step> started = new ArrayDeque<>();
@@ -257,7 +260,9 @@ public final class NodeAssembly implements AutoCloseable {
                                 ucx));
         Repositories repositories = new Repositories(keys::keys);
         BaseImages images =
-                opened("base images", new BaseImages(self.node(), metadata::state, repositories));
+                opened(
+                        "base images",
+                        new BaseImages(self.node(), metadata::state, repositories, env));
         opened("base images' state", metadata.watch(controlShard, images::onState)::run);
         health.add(images::conditions);
         ReplicationNode groups =
@@ -445,6 +450,7 @@ public final class NodeAssembly implements AutoCloseable {
                         stalls,
                         transport,
                         target,
+                        NvmeTargetConfig.subsystemNqn(configuration.cluster()),
                         targets,
                         devices,
                         registration,
@@ -455,8 +461,7 @@ public final class NodeAssembly implements AutoCloseable {
                         metrics,
                         new ImportHost(
                                 volumes.service(), clock, controlShard, groups::areHostsWaiting),
-                        health,
-                        new Diagnostics(configuration.file(), configuration.log().file())),
+                        health),
                 metadata,
                 security.map(part -> part.api(metadata)),
                 descriptors.apiConnections());
@@ -485,20 +490,17 @@ public final class NodeAssembly implements AutoCloseable {
             Shard shard) {
         var contents =
                 new SnapshotContents(
-                        new ControlAccess(metadata),
+                        new ControlAccess(metadata, env),
                         groups,
-                        new TransferThrottle(groups::areHostsWaiting));
+                        new TransferThrottle(groups::areHostsWaiting, clock));
         BackupWorkers workers =
-                opened("backup workers", new BackupWorkers(self, metadata, repositories, contents));
+                opened(
+                        "backup workers",
+                        new BackupWorkers(self, metadata, repositories, contents, env));
         opened("backup assignments", metadata.watch(shard, workers::onState)::run);
         opened(
                 "backup scheduler",
-                new BackupScheduler(
-                                metadata,
-                                volumes.snapshots(),
-                                groups::isReachable,
-                                clock::nanos,
-                                System::currentTimeMillis)
+                new BackupScheduler(metadata, volumes.snapshots(), groups::isReachable, env)
                         .start());
     }
 
@@ -582,16 +584,13 @@ public final class NodeAssembly implements AutoCloseable {
     }
 
     private MetadataConfig metadataConfig(UUID bootId, Optional<NodeCredentials> credentials) {
-        List<Voter> voters = new ArrayList<>();
-        for (NodeConfiguration.Voter voter : configuration.voters()) {
-            voters.add(new Voter(voter.node(), voter.raft().toString()));
-        }
+
         return new MetadataConfig(
                 configuration.node(),
                 configuration.cluster(),
                 new MetadataFiles(configuration.metadataDirectory()).raft(),
                 configuration.addresses().raft().toString(),
-                voters,
+                configuration.raftVoters(),
                 configuration.bootstrap(),
                 bootId,
                 MetadataConfig.Timing.DEFAULT,
@@ -649,13 +648,25 @@ public final class NodeAssembly implements AutoCloseable {
             Optional<ApiSecurity> security,
             int connectionsMax) {
         HttpPeers peers = opened("peer interface", new HttpPeers(security.map(ApiSecurity::tls)));
-        AdminApi api = new AdminApi(metadata, local, peers, random, security);
-        opened(
-                "interface",
-                ApiServer.start(api, clock, configuration.addresses().api(), connectionsMax));
-        opened("event recorder", api.eventRecorder().start());
-        opened("mirror peers", api.mirrors().peers());
-        opened("mirror workers", new MirrorWorkers(api.mirrors(), local).start());
+        var operations =
+                new Operations(
+                        new ControlAccess(metadata, env),
+                        local,
+                        peers,
+                        (name, link, token) -> new HttpPeerClient(name, link, token, clock),
+                        security);
+        var diagnostics = new Diagnostics(configuration.file(), configuration.log().file());
+        AdminApi api = new AdminApi(operations, peers, diagnostics::addTo);
+        try {
+            opened(
+                    "interface",
+                    ApiServer.start(api, clock, configuration.addresses().api(), connectionsMax));
+        } catch (IllegalStateException e) {
+            throw OperatorException.start(String.valueOf(e.getMessage()), e);
+        }
+        opened("event recorder", operations.eventRecorder.start());
+        opened("mirror peers", operations.mirrorServices.peers());
+        opened("mirror workers", new MirrorWorkers(operations.mirrorServices, local).start());
         opened(
                 "owner balancer",
                 new OwnerBalancer(metadata, peers, local.moves(), local::links, clock).start());
@@ -717,6 +728,7 @@ public final class NodeAssembly implements AutoCloseable {
             StallWatchdog stalls,
             TcpTransport transport,
             String targetName,
+            String subsystemNqn,
             Targets targets,
             DeviceSet deviceSet,
             Registration registration,
@@ -726,8 +738,7 @@ public final class NodeAssembly implements AutoCloseable {
             RebuildMeter rebuilds,
             Metrics registry,
             ImportWriter importWriter,
-            LocalHealth health,
-            Diagnostics diagnostics)
+            LocalHealth health)
             implements LocalNode {
         @Override
         public List<AssociationId> associations(HostProtocol protocol) {
@@ -862,11 +873,6 @@ public final class NodeAssembly implements AutoCloseable {
         @Override
         public List<Condition> conditions() {
             return health.conditions();
-        }
-
-        @Override
-        public void diagnose(BundleWriter bundle, int logBytes) {
-            diagnostics.addTo(bundle, logBytes);
         }
 
         @Override

@@ -9,10 +9,10 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.OperatorException;
-import io.ashlar.node.api.ApiSecurity;
+import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.Security;
-import io.ashlar.node.health.LocalChecks;
+import io.ashlar.control.checks.LocalChecks;
 import io.ashlar.replication.transport.TransportTls;
 import io.ashlar.security.CredentialException;
 import io.ashlar.security.CredentialFile;
@@ -133,7 +133,14 @@ public final class NodeSecurity implements AutoCloseable {
     }
 
     ApiSecurity api(MetadataClient metadata) {
-        return new ApiSecurity(credentials, tls(metadata), localTokenHash, configuration);
+        return new ApiSecurity(
+                credentials,
+                tls(metadata),
+                localTokenHash,
+                configuration.cluster(),
+                configuration.raftVoters(),
+                configuration.keyFile(),
+                configuration.addresses().api());
     }
 
     private PeerTls tls(MetadataClient metadata) {

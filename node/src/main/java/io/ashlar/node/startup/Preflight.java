@@ -3,7 +3,7 @@ package io.ashlar.node.startup;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.Reason;
 import io.ashlar.node.OperatorException;
-import io.ashlar.node.configuration.HostPort;
+import io.ashlar.common.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.services.MetadataReserve;
 import io.ashlar.nvme.NvmeTarget;

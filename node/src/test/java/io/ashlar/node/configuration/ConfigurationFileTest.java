@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ashlar.chunkstore.QueuePolicy;
+import io.ashlar.common.HostPort;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.node.OperatorException;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.ashlar.node.devices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.node.api.local.Growth;
+import io.ashlar.control.core.Growth;
 import io.ashlar.node.devices.UsageSamples.Sample;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.node.Fixtures;
+import io.ashlar.testsupport.Fixtures;
 import io.ashlar.node.QueueShard;
 import java.time.Instant;
 import java.time.InstantSource;

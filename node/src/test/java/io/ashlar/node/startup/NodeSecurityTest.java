@@ -3,7 +3,7 @@ package io.ashlar.node.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.HealthSchemas.Condition;
-import io.ashlar.node.Fixtures;
+import io.ashlar.testsupport.Fixtures;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.TlsDirectory;

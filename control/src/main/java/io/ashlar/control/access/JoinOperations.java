@@ -1,0 +1,213 @@
+package io.ashlar.control.access;
+
+import io.ashlar.api.AccessSchemas;
+import io.ashlar.api.AccessSchemas.RaftMember;
+import io.ashlar.common.NodeId;
+import io.ashlar.control.core.ApiSecurity;
+import io.ashlar.control.core.Caller;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.metadata.NodeAdmission;
+import io.ashlar.metadata.command.AdminRequest;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.security.CertificateAuthority;
+import io.ashlar.security.CredentialException;
+import io.ashlar.security.CredentialFile;
+import io.ashlar.security.NodeCredentials;
+import io.ashlar.security.NodeIdentity;
+import io.ashlar.security.Pem;
+import io.ashlar.security.Secrets;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Exchanges join tokens for a node's credentials. Works without a quorum for the first voters and
+ * for registered nodes, which cannot form one until they have credentials.
+ */
+public final class JoinOperations {
+    private static final Logger AUDIT = LoggerFactory.getLogger("io.ashlar.audit");
+
+    private final ControlAccess control;
+    private final LocalNode local;
+    private final Optional<ApiSecurity> security;
+    private final JoinTokens tokens;
+
+    public JoinOperations(
+            ControlAccess control,
+            LocalNode local,
+            Optional<ApiSecurity> security,
+            JoinTokens tokens) {
+        this.control = control;
+        this.local = local;
+        this.security = security;
+        this.tokens = tokens;
+    }
+
+    public AccessSchemas.JoinOutline outline(Caller caller) {
+        ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);
+        tokens.check(joinTokenOf(caller));
+        ControlState state = state();
+        Set<NodeId> voters = local.voters();
+        return new AccessSchemas.JoinOutline(
+                secure.cluster(),
+                state.isFounded(),
+                secure.firstVoters().stream()
+                        .map(each -> new RaftMember(each.node().value(), each.raftAddress(), true))
+                        .toList(),
+                state.nodes().values().stream()
+                        .map(each ->
+                                new RaftMember(
+                                        each.id().value(),
+                                        each.addresses().raft(),
+                                        voters.contains(each.id())))
+                        .toList(),
+                Stream.of(state.nodes().keySet(), state.access().nodeKeys().keySet())
+                        .flatMap(Set::stream)
+                        .mapToInt(NodeId::value)
+                        .max()
+                        .orElse(0),
+                state.isFounded() ? state.versions().active() : null,
+                Optional.ofNullable(clusterKeys(secure)).map(Secrets::hash).orElse(null));
+    }
+
+    /** Throws unless the cluster is secure and the caller has a join token. */
+    public void authorize(Caller caller) {
+        if (security.isEmpty()) {
+            throw ApiSecurity.notSecure();
+        }
+        joinTokenOf(caller);
+    }
+
+    public AccessSchemas.Joined join(AccessSchemas.Join wanted, Caller caller) {
+        ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);
+        String hash = joinTokenOf(caller);
+
+        CertificateAuthority.Subject subject = subject(secure, wanted);
+        String clusterKeys = clusterKeys(secure);
+        String id = tokens.check(hash).id();
+        return tokens.use(
+                hash,
+                () -> {
+                    admit(secure, subject, Boolean.TRUE.equals(wanted.replace()), caller, id);
+                    CertificateAuthority ca = secure.credentials().authority();
+                    var issued =
+                            ca.issue(
+                                    subject, control.env().now(), NodeCredentials.LIFETIME_DEFAULT);
+                    AUDIT.info(
+                            "{} from {} got credentials with the join token {} of {}",
+                            subject.node(),
+                            caller.address(),
+                            id,
+                            caller.token());
+                    return new AccessSchemas.Joined(
+                            Pem.of(issued),
+                            Pem.of(ca.certificate()),
+                            Pem.of(ca.key()),
+                            clusterKeys);
+                });
+    }
+
+    private static String joinTokenOf(Caller caller) {
+        if (caller.grant() instanceof Caller.ToJoin(String hash)) {
+            return hash;
+        }
+        throw ControlException.forbidden(
+                "this needs a join token", "create one with 'ashlar node token'");
+    }
+
+    private static CertificateAuthority.Subject subject(
+            ApiSecurity secure, AccessSchemas.Join wanted) {
+        Integer node = wanted.node();
+        String address = wanted.address();
+        String publicKey = wanted.publicKey();
+        try {
+            if (node != null && address != null && publicKey != null) {
+                return new CertificateAuthority.Subject(
+                        secure.cluster(),
+                        new NodeId(node),
+                        Pem.publicKey(publicKey),
+                        List.of(InetAddress.ofLiteral(address).getHostAddress()));
+            }
+        } catch (IllegalArgumentException | CredentialException _) {
+            // Reported below.
+        }
+        throw ControlException.invalid(
+                "a join needs a node id from 1 to 65535, an IP address and an EC public key in PEM",
+                "use 'ashlar node join'");
+    }
+
+    private static @Nullable String clusterKeys(ApiSecurity secure) {
+        try {
+            return secure.keyFile()
+                    .filter(Files::exists)
+                    .map(file -> CredentialFile.read(file, text -> text, ""))
+                    .orElse(null);
+        } catch (CredentialException _) {
+            throw ControlException.conflict(
+                    "no_key",
+                    "the node that issued the token cannot read its key file",
+                    "correct that, or get a token from another node");
+        }
+    }
+
+    private ControlState state() {
+        return control.isInTouch() ? control.current() : control.newest();
+    }
+
+    /** Records the node's key, or makes sure that the node can record it later. */
+    private void admit(
+            ApiSecurity secure,
+            CertificateAuthority.Subject subject,
+            boolean mayReplace,
+            Caller caller,
+            String tokenId) {
+        boolean isInTouch = control.isInTouch();
+        ControlState state = state();
+        NodeId node = subject.node();
+        var identity =
+                new NodeIdentity(subject.cluster(), node, NodeIdentity.fingerprint(subject.key()));
+        String former = state.access().nodeKeys().getOrDefault(node, "");
+        boolean isTaken = !former.isEmpty() || state.nodes().containsKey(node);
+        if (node.equals(local.self().node()) || (isTaken && !mayReplace)) {
+            throw ControlException.conflict(
+                    "exists",
+                    "node " + node.value() + " is in the cluster already",
+                    "join with another id");
+        }
+        if (isInTouch) {
+            var audited =
+                    new AdminRequest(
+                            "",
+                            0,
+                            0,
+                            local.self().node(),
+                            control.env().millis(),
+                            caller.address(),
+                            "",
+                            "POST /v1/join",
+                            "{\"node\":%s,\"joinToken\":\"%s\"}".formatted(node.value(), tokenId),
+                            caller.token());
+            control.submitPlain(
+                    new Command.Administer(
+                            audited, new Command.SetNodeKey(node, former, identity.key())));
+            return;
+        }
+        boolean isFirstVoter = secure.firstVoters().stream().anyMatch(v -> v.node().equals(node));
+        // Without a leader, a node that has just started may not have applied its log.
+        if (!(isFirstVoter || isTaken || mayReplace)
+                || NodeAdmission.refusal(state, identity).isPresent()) {
+            throw ControlException.outOfTouch(
+                    "a new node or a new key needs a leader, and this node has no contact with one",
+                    "start a majority of the voters first");
+        }
+    }
+}

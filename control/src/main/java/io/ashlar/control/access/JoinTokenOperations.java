@@ -1,0 +1,98 @@
+package io.ashlar.control.access;
+
+import io.ashlar.api.AccessSchemas;
+import io.ashlar.api.AccessSchemas.IssuedJoinToken;
+import io.ashlar.api.AccessSchemas.JoinTokenList;
+import io.ashlar.common.NodeId;
+import io.ashlar.control.core.ApiSecurity;
+import io.ashlar.control.core.Caller;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.core.Peers;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.security.JoinToken;
+import io.ashlar.security.Secrets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Issues, lists and revokes join tokens. Each node keeps its own, so these ask the other nodes. */
+public final class JoinTokenOperations {
+
+    private static final Duration LIFETIME_DEFAULT = Duration.ofHours(1);
+    private static final Duration LIFETIME_MAX = Duration.ofDays(7);
+
+    private final ControlAccess control;
+    private final NodeId self;
+    private final Peers peers;
+    private final Optional<ApiSecurity> security;
+    private final JoinTokens tokens;
+
+    public JoinTokenOperations(
+            ControlAccess control,
+            NodeId self,
+            Peers peers,
+            Optional<ApiSecurity> security,
+            JoinTokens tokens) {
+        this.control = control;
+        this.self = self;
+        this.peers = peers;
+        this.security = security;
+        this.tokens = tokens;
+    }
+
+    public AccessSchemas.NewJoinToken create(@Nullable Long seconds, Caller caller) {
+        ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);
+        Duration lifetime =
+                seconds == null
+                        ? LIFETIME_DEFAULT
+                        : TokenOperations.lifetime(seconds, LIFETIME_MAX);
+        String api = secure.address().toString();
+        String text = JoinToken.create(api, secure.caFingerprint()).text();
+        IssuedJoinToken issued = tokens.add(Secrets.hash(text), caller, lifetime);
+
+        return new AccessSchemas.NewJoinToken(text, issued.expires(), issued.id());
+    }
+
+    public JoinTokenList listLocal() {
+        return new JoinTokenList(tokens.list(control.newest()), List.of());
+    }
+
+    public JoinTokenList list() {
+        ControlState state = control.newestKnown();
+        List<NodeRecord> others =
+                state.nodes().values().stream().filter(node -> !node.id().equals(self)).toList();
+        Map<NodeId, JoinTokenList> answers = peers.get(others, JoinTokenList.class);
+        List<IssuedJoinToken> all = new ArrayList<>(tokens.list(state));
+        answers.values().forEach(answer -> all.addAll(answer.tokens()));
+        return new JoinTokenList(
+                all,
+                others.stream()
+                        .map(NodeRecord::id)
+                        .filter(node -> !answers.containsKey(node))
+                        .map(NodeId::value)
+                        .toList());
+    }
+
+    /** The node that has issued a token, unless it is this one. */
+    public Optional<NodeRecord> otherIssuer(String id) {
+        String issuer = JoinTokens.issuerOf(id);
+        return id.matches("[0-9]+-[0-9a-f]+") && !issuer.equals(Integer.toString(self.value()))
+                ? Optional.of(Lookup.node(control.newestKnown(), issuer))
+                : Optional.empty();
+    }
+
+    /** Revokes a token that this node has issued. */
+    public void revoke(String id) {
+        if (!tokens.revoke(id)) {
+            throw ControlException.notFound(
+                    "there is no unused join token '" + id + "'",
+                    "list them with 'ashlar token list-join'");
+        }
+    }
+}

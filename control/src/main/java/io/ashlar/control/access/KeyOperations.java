@@ -1,0 +1,383 @@
+package io.ashlar.control.access;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.NvmeKeys;
+import io.ashlar.common.Payload;
+import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.common.crypt.KeyId;
+import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.crypt.SealedChap;
+import io.ashlar.common.crypt.SealedNvmeKeys;
+import io.ashlar.common.crypt.StreamKey;
+import io.ashlar.common.crypt.VolumeKey;
+import io.ashlar.control.cluster.ClusterOperations;
+import io.ashlar.control.core.Caller;
+import io.ashlar.control.core.ChangeRequest;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.LocalKeys;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.ProjectContext;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HostRecord;
+import io.ashlar.metadata.state.MirrorPeer;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lists and rotates cluster keys, and wraps and unwraps stream keys. */
+public final class KeyOperations {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyOperations.class);
+
+    /** Further passes catch secrets that were encrypted with an older key during the rotation. */
+    private static final int PASSES_MAX = 5;
+
+    private final ControlAccess control;
+    private final ClusterOperations cluster;
+    private final LocalNode local;
+
+    public KeyOperations(ControlAccess control, ClusterOperations cluster, LocalNode local) {
+        this.control = control;
+        this.cluster = cluster;
+        this.local = local;
+    }
+
+    /** The keys that are in use or present on any node; this node's newest key is last. */
+    public List<ClusterSchemas.Key> list() {
+        ControlState state = control.current();
+        Map<NodeId, NodeSchemas.Local> answers = cluster.answers(state);
+        Set<String> ids = new LinkedHashSet<>();
+        state.hosts()
+                .values()
+                .forEach(host -> host.clusterKeys().forEach(id -> ids.add(id.toString())));
+        state.volumes()
+                .values()
+                .forEach(volume -> volume.key().ifPresent(key -> ids.add(key.key().toString())));
+        state.backups()
+                .repositories()
+                .values()
+                .forEach(each -> ids.add(each.secrets().key().toString()));
+        state.mirrors().tokenKeys().values().forEach(key -> ids.add(key.toString()));
+        answers.values().forEach(answer -> ids.addAll(ids(answer)));
+        // This node's keys come last, in the order of its file.
+        List<String> own = local.keys().keys().ids().stream().map(KeyId::toString).toList();
+        own.forEach(ids::remove);
+        ids.addAll(own);
+        return ids.stream().map(id -> view(id, state, answers)).toList();
+    }
+
+    private static ClusterSchemas.Key view(
+            String id, ControlState state, Map<NodeId, NodeSchemas.Local> answers) {
+        return new ClusterSchemas.Key(
+                id,
+                answers.entrySet().stream()
+                        .filter(answer -> ids(answer.getValue()).contains(id))
+                        .map(answer -> answer.getKey().value())
+                        .toList(),
+                (int)
+                        state.volumes().values().stream()
+                                .flatMap(volume -> volume.key().stream())
+                                .filter(key -> key.key().toString().equals(id))
+                                .count(),
+                (int)
+                        state.hosts().values().stream()
+                                .flatMap(host -> host.clusterKeys().stream())
+                                .filter(key -> key.toString().equals(id))
+                                .count(),
+                (int)
+                        state.backups().repositories().values().stream()
+                                .filter(each -> each.secrets().key().toString().equals(id))
+                                .count(),
+                (int)
+                        state.mirrors().tokenKeys().values().stream()
+                                .filter(key -> key.toString().equals(id))
+                                .count());
+    }
+
+    private static Optional<KeyId> keyOf(HostRecord host) {
+        return host.sealed().map(SealedChap::initiator).map(Sealed::key);
+    }
+
+    static List<String> ids(NodeSchemas.Local answer) {
+        return answer.keys() == null ? List.of() : answer.keys().ids();
+    }
+
+    /** The keys that this node and every reachable node have, so that all of them can decrypt. */
+    public ClusterKeys shared() {
+        LocalKeys own = local.keys();
+        if (own.keys().ids().isEmpty()) {
+            throw noKey(own);
+        }
+        List<KeyId> shared = new ArrayList<>(own.keys().ids());
+        cluster.answers(control.current())
+                .forEach((node, answer) -> {
+                    shared.removeIf(id -> !ids(answer).contains(id.toString()));
+                    if (shared.isEmpty()) {
+                        throw lacks(node, own.keys().ids().getLast().toString());
+                    }
+                });
+        return own.keys().only(shared);
+    }
+
+    private static ControlException noKey(LocalKeys own) {
+        return ControlException.conflict(
+                "no_key",
+                "this node has no cluster key, which is required to store secrets"
+                        + own.problem().map(problem -> " (" + problem + ")").orElse(""),
+                "make a key file with 'ashlar key create', copy it to every node, and name it as"
+                        + " 'keyFile' in their configurations");
+    }
+
+    private static ControlException lacks(NodeId node, String key) {
+        return ControlException.conflict(
+                "key_missing",
+                "node " + node.value() + " lacks cluster key " + key,
+                "copy the key file to the path in its 'keyFile'; it reloads the file"
+                        + " automatically");
+    }
+
+    /** Creates the key for an encrypted stream; other nodes can unwrap it too. */
+    public ClusterSchemas.StreamKey makeStreamKey() {
+        String project = ProjectContext.project();
+        return view(
+                project.isEmpty()
+                        ? StreamKey.create(shared())
+                        : StreamKey.of(shared(), ProjectStreamKeys.newKey(project)));
+    }
+
+    /** Unwraps the key of an encrypted stream for its reader. */
+    public ClusterSchemas.StreamKey openStreamKey(
+            ClusterSchemas.OpenStreamKey request, Caller caller) {
+        Sealed sealed = sealed(request);
+        ClusterKeys own = local.keys().keys();
+        if (!own.ids().contains(sealed.key())) {
+            throw ControlException.conflict(
+                    "key_missing",
+                    "the stream is encrypted with cluster key "
+                            + sealed.key()
+                            + ", which this node lacks",
+                    "add its line to the key file of every node, above the existing lines; nodes"
+                            + " reload the file automatically");
+        }
+        Secret key =
+                StreamKey.open(own, sealed)
+                        .orElseThrow(() ->
+                                ControlException.invalid(
+                                        "this is not a stream key wrapped with cluster key "
+                                                + sealed.key(),
+                                        "the stream is corrupt; export it again"));
+        if (!caller.project().isEmpty() && !ProjectStreamKeys.belongsTo(key, caller.project())) {
+            throw ControlException.forbidden(
+                    "the stream was not exported with a token of project " + caller.project(),
+                    "ask an administrator to import it");
+        }
+        LOG.info("the key of a sealed stream was opened for {}", caller);
+        return view(new StreamKey(key, sealed));
+    }
+
+    private static Sealed sealed(ClusterSchemas.OpenStreamKey request) {
+        try {
+            String box = request.sealed() == null ? "" : request.sealed();
+            return new Sealed(
+                    new KeyId(Long.parseUnsignedLong(String.valueOf(request.key()), 16)),
+                    Payload.of(Base64.getDecoder().decode(box)));
+        } catch (IllegalArgumentException e) {
+            throw ControlException.invalid(
+                    "'key' or 'sealed' is missing or invalid",
+                    "give both as the stream's header has them");
+        }
+    }
+
+    private static ClusterSchemas.StreamKey view(StreamKey key) {
+        return new ClusterSchemas.StreamKey(
+                key.sealed().key().toString(),
+                Base64.getEncoder().encodeToString(key.sealed().box().toByteArray()),
+                Base64.getEncoder().encodeToString(key.key().reveal()));
+    }
+
+    /**
+     * Re-encrypts all secrets with the newest key, so that older keys can be removed from the
+     * files.
+     */
+    public ClusterSchemas.KeysRotated rotate() {
+        LocalKeys own = local.keys();
+        KeyId newest = own.keys().newest().orElseThrow(() -> noKey(own));
+        ControlState state = control.current();
+        Map<NodeId, NodeSchemas.Local> answers = cluster.answers(state);
+        List<String> known = own.keys().ids().stream().map(KeyId::toString).toList();
+        for (NodeRecord node : state.nodes().values()) {
+            NodeSchemas.Local answer = answers.get(node.id());
+            if (answer == null) {
+                throw ControlException.unavailable(
+                        "node_silent",
+                        "node "
+                                + node.id().value()
+                                + " does not answer, so it may lack cluster key "
+                                + newest,
+                        "start it, or remove it with 'ashlar node remove'");
+            }
+            List<String> theirs = ids(answer);
+            if (!theirs.contains(newest.toString())) {
+                throw lacks(node.id(), newest.toString());
+            }
+            if (!known.contains(theirs.getLast())) {
+                throw lacks(local.self().node(), theirs.getLast());
+            }
+        }
+        int volumes = 0;
+        int hosts = 0;
+        for (int pass = 0; pass < PASSES_MAX; pass++) {
+            int before = volumes + hosts;
+            volumes += rotateVolumes(control.current(), own.keys(), newest);
+            hosts += rotateHosts(control.current(), own.keys(), newest);
+            int resealed =
+                    rotateRepositories(control.current(), own.keys(), newest)
+                            + rotatePeers(control.current(), own.keys(), newest);
+            if (volumes + hosts == before && resealed == 0) {
+                break;
+            }
+        }
+        return new ClusterSchemas.KeysRotated(newest.toString(), volumes, hosts);
+    }
+
+    private int rotateVolumes(ControlState state, ClusterKeys keys, KeyId newest) {
+        int changed = 0;
+        for (VolumeRecord volume : state.volumes().values()) {
+            Optional<Sealed> old = volume.key().filter(key -> !key.key().equals(newest));
+            if (old.isPresent()) {
+                Sealed key =
+                        VolumeKey.reseal(keys, old.get())
+                                .orElseThrow(() ->
+                                        unreadable(
+                                                "the key of volume " + volume.name(),
+                                                old.map(Sealed::key)));
+                changed += submit(new Command.ResealVolumeKey(volume.id(), old.get(), key)) ? 1 : 0;
+            }
+        }
+        return changed;
+    }
+
+    /** Returns how many repositories had another key. */
+    private int rotateRepositories(ControlState state, ClusterKeys keys, KeyId newest) {
+        int found = 0;
+        for (BackupRepository repository : state.backups().repositories().values()) {
+            Sealed old = repository.secrets();
+            if (!old.key().equals(newest)) {
+                String purpose = BackupRepository.purpose(repository.name());
+                byte[] secrets =
+                        keys.open(purpose, old)
+                                .orElseThrow(() ->
+                                        unreadable(
+                                                "the secrets of repository " + repository.name(),
+                                                Optional.of(old.key())));
+                submit(
+                        new Command.SetBackupRepository(
+                                repository.with(keys.seal(purpose, secrets)), Optional.of(old)));
+                found++;
+            }
+        }
+        return found;
+    }
+
+    /** Returns how many mirror peers had another key. */
+    private int rotatePeers(ControlState state, ClusterKeys keys, KeyId newest) {
+        int found = 0;
+        for (MirrorPeer peer : state.mirrors().peers().values()) {
+            MirrorPeer.Link link = peer.link().orElse(null);
+            if (link != null && !link.token().key().equals(newest)) {
+                String purpose = MirrorPeer.purpose(peer.name());
+                byte[] token =
+                        keys.open(purpose, link.token())
+                                .orElseThrow(() ->
+                                        unreadable(
+                                                "the token of peer " + peer.name(),
+                                                Optional.of(link.token().key())));
+                submit(
+                        new Command.SetMirrorPeer(
+                                peer.with(link.with(keys.seal(purpose, token))),
+                                Optional.of(peer)));
+                found++;
+            }
+        }
+        return found;
+    }
+
+    private int rotateHosts(ControlState state, ClusterKeys keys, KeyId newest) {
+        int changed = 0;
+        for (HostRecord host : state.hosts().values()) {
+            boolean hasChapChanged = rotateChap(host, keys, newest);
+            boolean hasNvmeChanged = rotateNvmeKeys(host, keys, newest);
+            changed += hasChapChanged || hasNvmeChanged ? 1 : 0;
+        }
+        return changed;
+    }
+
+    private boolean rotateChap(HostRecord host, ClusterKeys keys, KeyId newest) {
+        if (!host.hasSecrets() || keyOf(host).filter(newest::equals).isPresent()) {
+            return false;
+        }
+        var secrets = host.chap(keys).orElseThrow();
+        if (secrets.equals(io.ashlar.common.ChapSecrets.UNREADABLE)) {
+            throw unreadable("the secrets of host " + host.name(), keyOf(host));
+        }
+        SealedChap chap = SealedChap.of(keys, host.name(), secrets);
+        return submit(new Command.ResealChap(host.name(), host.sealed(), chap));
+    }
+
+    private boolean rotateNvmeKeys(HostRecord host, ClusterKeys keys, KeyId newest) {
+        List<KeyId> used = host.nvme().all().stream().map(Sealed::key).toList();
+        if (used.stream().allMatch(newest::equals)) {
+            return false;
+        }
+        NvmeKeys clear = host.nvme().open(keys, host.name());
+        if (clear.equals(NvmeKeys.UNREADABLE)) {
+            throw unreadable(
+                    "the NVMe keys of host " + host.name(),
+                    used.stream().filter(id -> !keys.ids().contains(id)).findFirst());
+        }
+        SealedNvmeKeys sealed = SealedNvmeKeys.of(keys, host.name(), clear);
+        return submit(new Command.SetNvmeKeys(host.name(), host.nvme(), sealed));
+    }
+
+    private static ControlException unreadable(String what, Optional<KeyId> key) {
+        return ControlException.conflict(
+                "key_missing",
+                what
+                        + " cannot be decrypted: this node lacks cluster key "
+                        + key.map(KeyId::toString).orElse("?"),
+                "put that key back into its key file, or ask a node that has it");
+    }
+
+    /**
+     * Returns false if the secret was changed or deleted concurrently. The command is not a step of
+     * the request, because a retry would have different steps.
+     */
+    private boolean submit(Command command) {
+        try {
+            if (ChangeRequest.isCurrentDryRun()) {
+                control.submit(command);
+            } else {
+                control.submitPlain(command);
+            }
+            return true;
+        } catch (ControlException e) {
+            if (e.is(ControlException.Kind.CONFLICT) || e.is(ControlException.Kind.NOT_FOUND)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.ashlar.control.backups;
+
+import io.ashlar.backup.Futures;
+import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.state.BackupTask;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * A worker's access to its policy. Every method throws a {@link CancellationException} once the
+ * task is no longer this one.
+ */
+record Assignment(MetadataClient metadata, String name, long id, BackupTask.Kind kind) {
+    private static final Duration RETRY = Duration.ofMillis(100);
+
+    BackupPolicy policy() {
+        BackupPolicy policy = metadata.state().backups().policies().get(name);
+        if (policy == null
+                || Thread.currentThread().isInterrupted()
+                || policy.status()
+                        .task()
+                        .filter(task -> task.id() == id && task.kind() == kind && !task.isFailed())
+                        .isEmpty()) {
+            throw new CancellationException("the task has ended");
+        }
+        return policy;
+    }
+
+    /** Retries until the change is committed. It must be idempotent, or end the task. */
+    void update(Consumer<BackupStatus.Draft> change) {
+        replace(status -> status.with(change));
+    }
+
+    /**
+     * Whether the status can have a {@link BackupStatus.Ledger}; otherwise changes of it are
+     * dropped.
+     */
+    boolean hasLedger() {
+        return metadata.state().versions().active() >= 3;
+    }
+
+    void replace(UnaryOperator<BackupStatus> change) {
+        while (true) {
+            BackupPolicy policy = policy();
+            BackupStatus status = change.apply(policy.status());
+            if (!hasLedger()) {
+                status = status.with(next -> next.ledger = BackupStatus.Ledger.NONE);
+            }
+            var outcome = new CompletableFuture<Outcome>();
+            metadata.submit(
+                    new Command.SetBackupStatus(name, policy.revision(), status),
+                    Runnable::run,
+                    outcome::complete);
+            if (Futures.await(outcome) instanceof Outcome.Applied) {
+                return;
+            }
+            LockSupport.parkNanos(RETRY.toNanos());
+        }
+    }
+}

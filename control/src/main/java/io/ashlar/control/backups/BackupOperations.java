@@ -1,0 +1,119 @@
+package io.ashlar.control.backups;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.backup.Backup;
+import io.ashlar.backup.Catalog;
+import io.ashlar.backup.SeriesContents;
+import io.ashlar.backup.store.StorageException;
+import io.ashlar.control.core.ChangeRequest;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.Timestamps;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.state.ControlState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Requests that list, delete and prune the backups in a repository. */
+public final class BackupOperations {
+    private final ControlAccess control;
+    private final Repositories repositories;
+    private final Cleanups cleanups;
+
+    public BackupOperations(ControlAccess control, Repositories repositories) {
+        this.control = control;
+        this.repositories = repositories;
+        this.cleanups = new Cleanups(control, repositories);
+    }
+
+    public BackupSchemas.BackupCleanup deleteBackup(
+            String repository, String id, boolean isForced) {
+        return clean(repository, "backup " + id, cleanup -> cleanup.deleteBackup(id, isForced));
+    }
+
+    public BackupSchemas.BackupCleanup deleteSeries(
+            String repository, String id, boolean isForced) {
+        return clean(repository, "series " + id, cleanup -> cleanup.deleteSeries(id, isForced));
+    }
+
+    public BackupSchemas.BackupCleanup prune(String repository) {
+        return clean(repository, "prune", Cleanup::prune);
+    }
+
+    private BackupSchemas.BackupCleanup clean(
+            String name, String request, Function<Cleanup, BackupSchemas.BackupCleanup> work) {
+        return cleanups.run(
+                Repositories.named(control.current(), name),
+                request,
+                ChangeRequest.isCurrentDryRun(),
+                work);
+    }
+
+    private List<SeriesContents> read(ControlState state, String name) {
+        return repositories.with(
+                Repositories.named(state, name),
+                repository -> repository.catalog().all(Repositories.PATIENCE));
+    }
+
+    public List<BackupSchemas.VolumeBackup> backups(String name) {
+        ControlState state = control.current();
+        List<SeriesContents> all = read(state, name);
+        List<Backup> backups = Catalog.backups(all);
+        if (backups.isEmpty()) {
+            // An empty list would say that there are none.
+            all.stream()
+                    .map(SeriesContents::problem)
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .ifPresent(problem -> {
+                        throw problem;
+                    });
+        }
+        Map<UUID, BackupStatus> own = statuses(state, name);
+        return backups.stream().map(backup -> view(backup, own)).toList();
+    }
+
+    public List<BackupSchemas.BackupSeries> series(String name) {
+        ControlState state = control.current();
+        Map<UUID, BackupStatus> own = statuses(state, name);
+        List<BackupSchemas.BackupSeries> views = new ArrayList<>();
+        for (SeriesContents series : read(state, name)) {
+            StorageException problem = series.problem();
+            views.add(
+                    new BackupSchemas.BackupSeries(
+                            series.id().toString(),
+                            series.policy(),
+                            own.containsKey(series.id()),
+                            series.backups().stream().map(backup -> view(backup, own)).toList(),
+                            problem == null ? null : problem.getMessage()));
+        }
+        return views;
+    }
+
+    private static Map<UUID, BackupStatus> statuses(ControlState state, String repository) {
+        return state.backups().policies().values().stream()
+                .filter(policy -> policy.settings().repository().equals(repository))
+                .map(BackupPolicy::status)
+                .collect(
+                        Collectors.toMap(
+                                BackupStatus::series, status -> status, (first, _) -> first));
+    }
+
+    private static BackupSchemas.VolumeBackup view(Backup backup, Map<UUID, BackupStatus> own) {
+        BackupStatus status = own.get(backup.series());
+        boolean isDamaged =
+                backup.isDamaged()
+                        || (status != null && status.damagedRuns().contains(backup.run()));
+        return new BackupSchemas.VolumeBackup(
+                backup.id(),
+                backup.policy(),
+                Timestamps.of(backup.millis()),
+                backup.volumes(),
+                (isDamaged || status != null) ? isDamaged : null);
+    }
+}

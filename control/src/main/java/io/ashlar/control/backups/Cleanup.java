@@ -1,0 +1,333 @@
+package io.ashlar.control.backups;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.backup.Backup;
+import io.ashlar.backup.Committed;
+import io.ashlar.backup.Inventory;
+import io.ashlar.backup.Pruner;
+import io.ashlar.backup.Repository;
+import io.ashlar.backup.Retention;
+import io.ashlar.backup.Series;
+import io.ashlar.backup.SeriesContents;
+import io.ashlar.backup.SeriesTakenException;
+import io.ashlar.backup.format.Manifest;
+import io.ashlar.backup.store.StorageException;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupRun;
+import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ExternalBase;
+import io.ashlar.metadata.state.Names;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.ControlAccess;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/** One request of an operator to free space in a repository. Not thread-safe. */
+public final class Cleanup {
+    private static final int PROBLEMS_MAX = 20;
+
+    private final ControlAccess control;
+    private final Repository repository;
+    private final long nowMillis;
+    private final boolean isDryRun;
+    private final List<String> deleted = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
+    private long freedBytes;
+
+    public Cleanup(ControlAccess control, Repository repository, long nowMillis, boolean isDryRun) {
+        this.control = control;
+        this.repository = repository;
+        this.nowMillis = nowMillis;
+        this.isDryRun = isDryRun;
+    }
+
+    static Retention retention(BackupPolicy policy) {
+        BackupPolicy.Keep keep = policy.settings().keep();
+        return new Retention(keep.last(), keep.daily(), keep.weekly(), keep.monthly());
+    }
+
+    /** The backups of a series from which this cluster is filling volumes. */
+    static Set<Long> restoredRuns(ControlState state, UUID series) {
+        Set<Long> runs = new HashSet<>();
+        for (ExternalBase base : state.backups().bases().values()) {
+            if (base instanceof ExternalBase.OfBackup backup && backup.series().equals(series)) {
+                runs.add(backup.run());
+            }
+        }
+        return runs;
+    }
+
+    private static Optional<BackupPolicy> writer(ControlState state, UUID series) {
+        return state.backups().policies().values().stream()
+                .filter(policy -> policy.status().series().equals(series))
+                .findFirst();
+    }
+
+    /**
+     * Applies the retention of this cluster's policies now, and deletes the garbage of all series.
+     * A series that fails does not stop the others.
+     */
+    public BackupSchemas.BackupCleanup prune() {
+        for (UUID id : repository.catalog().seriesIds("")) {
+            try {
+                prune(repository.series(id));
+            } catch (StorageException | SeriesTakenException e) {
+                repository.checkMarker();
+                if (problems.size() < PROBLEMS_MAX) {
+                    problems.add("series " + Backup.id(id) + ": " + e.getMessage());
+                }
+            }
+        }
+        return result();
+    }
+
+    private void prune(Series series) {
+        ControlState state = control.current();
+        Optional<Committed> newest = series.history().newest();
+        // A policy that does not know the newest backup has no say in the series.
+        Optional<BackupPolicy> writer =
+                writer(state, series.id())
+                        .filter(policy ->
+                                policy.status()
+                                        .last()
+                                        .map(BackupRun::object)
+                                        .equals(newest.map(each -> each.id().toString())));
+        if (newest.isPresent()) {
+            Manifest manifest = newest.get().manifest();
+            SeriesContents contents = SeriesContents.of(series);
+            Set<Long> dropped =
+                    series.pins()
+                            .unpinned(
+                                    writer.isPresent() && state.versions().active() >= 3
+                                            ? retention(writer.get()).surplus(manifest, contents)
+                                            : Retention.expired(
+                                                    manifest,
+                                                    writer.isPresent()
+                                                            ? Long.MAX_VALUE
+                                                            : nowMillis),
+                                    nowMillis);
+            dropped.removeAll(restoredRuns(state, series.id()));
+            dropped.remove(manifest.run());
+            drop(series, newest.get(), dropped);
+            dropped.forEach(
+                    run -> contents.backup(run).ifPresent(backup -> deleted.add(backup.id())));
+        }
+        if (writer.isPresent() && !isDryRun) {
+            BackupStatus status = writer.get().status();
+            Pruner pruner = new Pruner(series);
+            pruner.abandonBetween(
+                    newest.map(Committed::run).orElse(0L),
+                    status.running().map(BackupRun::number).orElse(status.nextRun()));
+            freedBytes += pruner.freedBytes();
+        }
+    }
+
+    private void drop(Series series, Committed newest, Set<Long> runs) {
+        if (isDryRun) {
+            return;
+        }
+        Pruner pruner = new Pruner(series);
+        Inventory inventory = pruner.prune(newest, runs);
+        freedBytes += pruner.freedBytes();
+        writer(control.current(), series.id())
+                .ifPresent(policy ->
+                        PolicyStatuses.update(
+                                control,
+                                policy.name(),
+                                status ->
+                                        status.series().equals(series.id())
+                                                ? without(status, runs, inventory)
+                                                : status));
+    }
+
+    private static BackupStatus without(BackupStatus status, Set<Long> runs, Inventory left) {
+        return status.with(next -> {
+            next.damagedRuns = minus(next.damagedRuns, runs::contains);
+            next.ledger =
+                    next.ledger.withRuns(
+                            minus(next.ledger.retainedRuns(), runs::contains),
+                            next.ledger.isDeletionDenied());
+            next.repositoryBytes = left.bytes();
+        });
+    }
+
+    private static <T> SortedSet<T> minus(SortedSet<T> all, Predicate<T> isRemoved) {
+        SortedSet<T> rest = new TreeSet<>(all);
+        rest.removeIf(isRemoved);
+        return rest;
+    }
+
+    /**
+     * @param isForced whether to ignore the pins of restores, except those that this cluster runs
+     */
+    public BackupSchemas.BackupCleanup deleteBackup(String name, boolean isForced) {
+        ControlState state = control.current();
+        if (state.versions().active() < 3) {
+            throw ControlException.conflict(
+                    "format_version",
+                    "deleting a single backup needs format version 3",
+                    "upgrade all nodes, then run 'ashlar upgrade finalize'");
+        }
+        Backup.Id id =
+                Backup.Id.parse(name)
+                        .orElseThrow(() ->
+                                ControlException.invalid(
+                                        Names.quoted(name) + " is not the id of a backup",
+                                        "give one that 'ashlar backup list' shows, or delete a whole series with --series"));
+        Optional<Series> series = find(id.series());
+        boolean isFound =
+                series.isPresent() && deleteBackup(state, series.get(), id.run(), isForced);
+        if (!forgetLost(name::equals) && !isFound) {
+            throw ControlException.notFound(
+                    "the repository has no backup " + name, "list the backups");
+        }
+        deleted.add(name);
+        return result();
+    }
+
+    private boolean deleteBackup(ControlState state, Series series, long run, boolean isForced) {
+        SeriesContents contents = SeriesContents.of(series);
+        Committed newest = series.history().newest().orElse(null);
+        if (newest == null || run > newest.run() || contents.backup(run).isEmpty()) {
+            StorageException problem = contents.problem();
+            if (problem != null && !problem.isDataLoss()) {
+                throw problem;
+            }
+            return problem != null && deleteUnreadable(state, series, run);
+        }
+        String what = "backup " + Backup.id(series.id(), run);
+        if (run == newest.run()) {
+            if (contents.backups().size() == 1
+                    && contents.problem() == null
+                    && writer(state, series.id()).isEmpty()) {
+                deleteSeries(state, series, isForced);
+                return true;
+            }
+            throw inUse(
+                    what + " is the newest of its series, and has its catalog",
+                    "delete it after the next backup, or delete the whole series");
+        }
+        checkIsUnused(
+                what,
+                restoredRuns(state, series.id()).contains(run),
+                !isForced && series.pins().unpinned(Set.of(run), nowMillis).isEmpty());
+        drop(series, newest, Set.of(run));
+        return true;
+    }
+
+    /** Makes the backup before a lost newest one the newest. */
+    private boolean deleteUnreadable(ControlState state, Series series, long run) {
+        if (writer(state, series.id()).isPresent() || !series.history().isUnreadableHead(run)) {
+            return false;
+        }
+        if (!isDryRun) {
+            new Pruner(series).recordDeletion(run);
+        }
+        return true;
+    }
+
+    /**
+     * @param name its UUID, or the first eight digits
+     */
+    public BackupSchemas.BackupCleanup deleteSeries(String name, boolean isForced) {
+        if (!name.matches("[0-9a-f]{8}([0-9a-f-]{28})?")) {
+            throw ControlException.invalid(
+                    Names.quoted(name) + " is not the id of a series",
+                    "give the part of a backup's id before the dash");
+        }
+        Optional<Series> series = find(name);
+        if (series.isPresent()) {
+            SeriesContents.of(series.get()).backups().forEach(backup -> deleted.add(backup.id()));
+            deleteSeries(control.current(), series.get(), isForced);
+        }
+        if (!forgetLost(id -> id.startsWith(name.substring(0, 8))) && series.isEmpty()) {
+            throw ControlException.notFound(
+                    "the repository has no series " + name, "list the backups");
+        }
+        return result();
+    }
+
+    private void deleteSeries(ControlState state, Series series, boolean isForced) {
+        String what = "series " + Backup.id(series.id());
+        writer(state, series.id())
+                .ifPresent(policy -> {
+                    throw inUse(
+                            "policy " + policy.name() + " writes " + what,
+                            "delete the policy first");
+                });
+        checkIsUnused(
+                what,
+                !restoredRuns(state, series.id()).isEmpty(),
+                !isForced && series.pins().isAnyListed(nowMillis));
+        if (!isDryRun) {
+            Pruner pruner = new Pruner(series);
+            pruner.deleteSeries();
+            freedBytes += pruner.freedBytes();
+        }
+    }
+
+    private Optional<Series> find(String prefix) {
+        List<UUID> ids = repository.catalog().seriesIds(prefix);
+        if (ids.size() > 1) {
+            throw ControlException.invalid(
+                    "several series begin with " + prefix + ": " + ids,
+                    "give the whole id of a series");
+        }
+        return ids.stream().findFirst().map(repository::series);
+    }
+
+    private static void checkIsUnused(String what, boolean isRestoring, boolean isPinned) {
+        if (isRestoring) {
+            throw inUse(
+                    "a volume is being restored from " + what,
+                    "wait for its job, or delete the volume and purge it from the trash");
+        }
+        if (isPinned) {
+            throw inUse(
+                    "a restore from "
+                            + what
+                            + " began within a week, and may still run on another cluster",
+                    "if it is complete, add --force");
+        }
+    }
+
+    private static ControlException inUse(String problem, String remedy) {
+        return ControlException.conflict("in_use", problem, remedy);
+    }
+
+    /** Returns whether a policy has missed such a backup. */
+    private boolean forgetLost(Predicate<String> isMeant) {
+        boolean isFound = false;
+        for (BackupPolicy policy : control.current().backups().policies().values()) {
+            if (policy.status().ledger().lostBackups().stream().anyMatch(isMeant)) {
+                isFound = true;
+                if (!isDryRun) {
+                    PolicyStatuses.update(
+                            control,
+                            policy.name(),
+                            status ->
+                                    status.with(next ->
+                                            next.ledger =
+                                                    next.ledger.withLost(
+                                                            minus(
+                                                                    next.ledger.lostBackups(),
+                                                                    isMeant))));
+                }
+            }
+        }
+        return isFound;
+    }
+
+    private BackupSchemas.BackupCleanup result() {
+        return new BackupSchemas.BackupCleanup(
+                true, List.copyOf(deleted), freedBytes, List.copyOf(problems));
+    }
+}

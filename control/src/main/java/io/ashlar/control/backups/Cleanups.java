@@ -1,0 +1,132 @@
+package io.ashlar.control.backups;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.backup.Futures;
+import io.ashlar.backup.Repository;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.BackupTask;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.ControlAccess;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * Runs one {@link Cleanup} at a time for each repository. It may take longer than a request, so it
+ * continues in the background, and a repetition of the request waits for it again. Thread-safe.
+ */
+public final class Cleanups {
+    private static final Duration WAIT = Duration.ofSeconds(10);
+    private static final BackupSchemas.BackupCleanup RUNNING =
+            new BackupSchemas.BackupCleanup(false, List.of(), 0, List.of());
+
+    private static final class Job {
+        final String request;
+        final FutureTask<BackupSchemas.BackupCleanup> task;
+        volatile long askedNanos;
+
+        Job(String request, FutureTask<BackupSchemas.BackupCleanup> task) {
+            this.request = request;
+            this.task = task;
+        }
+
+        /** Whether it has ended, and its client no longer waits for the result. */
+        boolean isStale(long nowNanos) {
+            return task.isDone() && nowNanos - askedNanos > 2 * WAIT.toNanos();
+        }
+    }
+
+    private final ControlAccess control;
+    private final Repositories repositories;
+    private final Map<String, Job> jobs = new HashMap<>();
+
+    public Cleanups(ControlAccess control, Repositories repositories) {
+        this.control = control;
+        this.repositories = repositories;
+    }
+
+    /**
+     * @param request equal for repetitions
+     */
+    public BackupSchemas.BackupCleanup run(
+            BackupRepository repository,
+            String request,
+            boolean isDryRun,
+            Function<Cleanup, BackupSchemas.BackupCleanup> work) {
+        String key = repository.name() + (isDryRun ? " (dry run)" : "");
+        Job job =
+                join(
+                        key,
+                        request,
+                        () -> {
+                            try (Repository open = repositories.open(repository, _ -> {})) {
+                                BackupSchemas.BackupCleanup result =
+                                        work.apply(
+                                                new Cleanup(
+                                                        control,
+                                                        open,
+                                                        control.env().millis(),
+                                                        isDryRun));
+                                if (!isDryRun) {
+                                    retryFailedTasks(repository.name());
+                                }
+                                return result;
+                            }
+                        });
+        try {
+            job.task.get(WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException _) {
+            return RUNNING;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return RUNNING;
+        } catch (ExecutionException _) {
+            // Thrown below.
+        }
+        synchronized (this) {
+            jobs.remove(key, job);
+        }
+        return Futures.await(job.task);
+    }
+
+    private synchronized Job join(
+            String key, String request, Callable<BackupSchemas.BackupCleanup> work) {
+        jobs.values().removeIf(each -> each.isStale(control.env().nanos()));
+        Job job = jobs.get(key);
+        if (job == null || (job.task.isDone() && !job.request.equals(request))) {
+            job = new Job(request, new FutureTask<>(work));
+            jobs.put(key, job);
+            Repositories.threads("backup-cleanup").newThread(job.task).start();
+        } else if (!job.request.equals(request)) {
+            throw ControlException.conflict(
+                    "in_use",
+                    "this node is still deleting or pruning in repository " + key,
+                    "try again when that is complete");
+        }
+        job.askedNanos = control.env().nanos();
+        return job;
+    }
+
+    /** They may have failed for lack of space. */
+    private void retryFailedTasks(String repository) {
+        for (BackupPolicy policy : control.current().backups().policies().values()) {
+            if (policy.settings().repository().equals(repository)
+                    && policy.status().task().filter(BackupTask::isFailed).isPresent()) {
+                PolicyStatuses.update(
+                        control,
+                        policy.name(),
+                        status ->
+                                status.with(next ->
+                                        next.task = next.task.map(BackupTask::withoutFailures)));
+            }
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package io.ashlar.control.backups;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.backup.Backup;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.core.Timestamps;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupSelection;
+import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.state.BackupTask;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Requests about backup policies. */
+public final class PolicyOperations {
+    private static final BackupPolicy.Settings DEFAULTS =
+            new BackupPolicy.Settings(
+                    "",
+                    Duration.ofDays(1).toSeconds(),
+                    0,
+                    new BackupPolicy.Keep(3, 7, 4, 6),
+                    0,
+                    Duration.ofDays(30).toSeconds());
+
+    private final ControlAccess control;
+
+    public PolicyOperations(ControlAccess control) {
+        this.control = control;
+    }
+
+    public List<BackupSchemas.BackupPolicy> list() {
+        ControlState state = control.current();
+        return state.backups().policies().values().stream()
+                .map(policy -> view(state, policy))
+                .toList();
+    }
+
+    public BackupSchemas.BackupPolicy show(String name) {
+        ControlState state = control.current();
+        return view(state, PolicyStatuses.named(state, name));
+    }
+
+    public BackupSchemas.BackupPolicy set(String name, BackupSchemas.SetBackupPolicy request) {
+        ControlState state = control.current();
+        BackupPolicy former = state.backups().policies().get(name);
+        boolean hasVolumes =
+                request.volumes() != null || request.labels() != null || request.project() != null;
+        if (former == null && (request.repository() == null || !hasVolumes)) {
+            throw ControlException.invalid(
+                    "a new policy needs a repository and volumes",
+                    "give both; labels or a project can select the volumes");
+        }
+        TreeSet<VolumeId> volumes = new TreeSet<>();
+        if (request.volumes() != null) {
+            request.volumes()
+                    .forEach(volume ->
+                            volumes.add(Lookup.volume(state, String.valueOf(volume)).id()));
+        } else if (former != null) {
+            volumes.addAll(former.volumes());
+        }
+        BackupPolicy.Settings settings =
+                changed(former == null ? DEFAULTS : former.settings(), request);
+        control.submit(
+                new Command.SetBackupPolicy(
+                        name, volumes, settings, control.env().newId(), control.env().millis()));
+        if (Boolean.TRUE.equals(request.forgetLost())) {
+            PolicyStatuses.update(
+                    control,
+                    name,
+                    status ->
+                            status.with(
+                                    next -> next.ledger = next.ledger.withLost(new TreeSet<>())));
+        }
+        return show(name);
+    }
+
+    private static BackupPolicy.Settings changed(
+            BackupPolicy.Settings old, BackupSchemas.SetBackupPolicy request) {
+        long every = Objects.requireNonNullElse(request.everySeconds(), old.everySeconds());
+        return new BackupPolicy.Settings(
+                Objects.requireNonNullElse(request.repository(), old.repository()),
+                every,
+                Objects.requireNonNullElse(
+                        request.atSeconds(), every > 0 ? old.atSeconds() % every : 0),
+                new BackupPolicy.Keep(
+                        Objects.requireNonNullElse(request.keepLast(), old.keep().last()),
+                        Objects.requireNonNullElse(request.keepDaily(), old.keep().daily()),
+                        Objects.requireNonNullElse(request.keepWeekly(), old.keep().weekly()),
+                        Objects.requireNonNullElse(request.keepMonthly(), old.keep().monthly())),
+                Objects.requireNonNullElse(request.bytesPerSecond(), old.bytesPerSecond()),
+                Objects.requireNonNullElse(request.verifySeconds(), old.verifySeconds()),
+                changed(old.selection(), request));
+    }
+
+    /** Naming the volumes again makes the policy forget those that it has lost. */
+    private static BackupSelection changed(
+            BackupSelection old, BackupSchemas.SetBackupPolicy request) {
+        var selection =
+                BackupSelection.of(
+                        request.labels() == null
+                                ? old.labels()
+                                : request.labels().stream()
+                                        .map(label -> Objects.requireNonNullElse(label, ""))
+                                        .toList(),
+                        Objects.requireNonNullElse(request.project(), old.project()));
+        return request.volumes() == null
+                ? selection.withNames(old.deletedNames(), old.formerNames())
+                : selection;
+    }
+
+    public void delete(String name) {
+        control.submit(new Command.DeleteBackupPolicy(name));
+    }
+
+    public BackupSchemas.BackupPolicy run(String name) {
+        ControlState state = control.current();
+        if (PolicyStatuses.named(state, name).availableVolumes(state).isEmpty()) {
+            throw ControlException.conflict(
+                    "in_use",
+                    "all volumes of policy "
+                            + name
+                            + " are deleted, or still being imported or restored",
+                    "wait for them, or name others with 'ashlar backup policy set'");
+        }
+        return request(name, next -> next.isRequested = true);
+    }
+
+    public BackupSchemas.BackupPolicy verify(String name) {
+        if (PolicyStatuses.named(control.current(), name).status().last().isEmpty()) {
+            throw ControlException.notFound(
+                    "policy " + name + " has no backup yet",
+                    "run 'ashlar backup run " + name + "'");
+        }
+        return request(name, next -> next.verification = next.verification.opened());
+    }
+
+    /** Also retries a failed task at once. */
+    private BackupSchemas.BackupPolicy request(String name, Consumer<BackupStatus.Draft> change) {
+        PolicyStatuses.update(
+                control,
+                name,
+                status ->
+                        status.with(
+                                change.andThen(next -> {
+                                    next.task = next.task.map(BackupTask::withoutFailures);
+                                    next.error = "";
+                                })));
+        return show(name);
+    }
+
+    private BackupSchemas.BackupPolicy view(ControlState state, BackupPolicy policy) {
+        BackupPolicy.Settings settings = policy.settings();
+        BackupPolicy.Keep keep = settings.keep();
+        BackupStatus status = policy.status();
+        BackupSelection selection = settings.selection();
+        BackupStatus.Ledger ledger = status.ledger();
+        long verified = status.verification().doneMillis();
+        return new BackupSchemas.BackupPolicy(
+                policy.name(),
+                settings.repository(),
+                policy.volumes().stream().map(id -> VolumeRules.present(state, id).name()).toList(),
+                settings.everySeconds(),
+                settings.atSeconds(),
+                keep.last(),
+                keep.daily(),
+                keep.weekly(),
+                keep.monthly(),
+                settings.bytesPerSecond(),
+                settings.verifySeconds(),
+                status.series().toString(),
+                status.isRequested(),
+                status.verification().isOpen(),
+                status.task()
+                        .map(task ->
+                                new BackupSchemas.BackupTask(
+                                        task.kind().name(),
+                                        task.worker().node().value(),
+                                        task.doneBytes(),
+                                        task.totalBytes(),
+                                        task.isFailed()))
+                        .orElse(null),
+                status.last()
+                        .map(run ->
+                                new BackupSchemas.LastBackup(
+                                        Backup.id(status.series(), run.number()),
+                                        Timestamps.of(run.millis()),
+                                        run.readBytes(),
+                                        run.storedBytes()))
+                        .orElse(null),
+                settings.everySeconds() == 0
+                        ? null
+                        : Timestamps.of(
+                                settings.due(control.env().millis())
+                                        + settings.everySeconds() * 1000),
+                verified == 0 ? null : Timestamps.of(verified),
+                status.error().isEmpty() ? null : status.error(),
+                Stream.concat(
+                                ledger.lostBackups().stream(),
+                                status.damagedRuns().stream()
+                                        .map(run -> Backup.id(status.series(), run)))
+                        .toList(),
+                status.repositoryBytes(),
+                orNull(selection.labels().stream()),
+                selection.project().isEmpty() ? null : selection.project(),
+                orNull(
+                        policy.members(state).stream()
+                                .limit(Limits.VOLUMES_PER_BACKUP_MAX)
+                                .filter(volume -> !policy.volumes().contains(volume.id()))
+                                .map(VolumeRecord::name)),
+                orNull(policy.lostVolumes(state).keySet().stream()),
+                ledger.unreadable().isEmpty() ? null : ledger.unreadable(),
+                ledger.isDeletionDenied() ? true : null);
+    }
+
+    private static @Nullable List<String> orNull(Stream<String> texts) {
+        List<String> all = texts.toList();
+        return all.isEmpty() ? null : all;
+    }
+}

@@ -1,0 +1,139 @@
+package io.ashlar.control.backups;
+
+import io.ashlar.backup.Backup;
+import io.ashlar.backup.Committed;
+import io.ashlar.backup.Inventory;
+import io.ashlar.backup.Repository;
+import io.ashlar.backup.Series;
+import io.ashlar.backup.Verifier;
+import io.ashlar.backup.format.Manifest;
+import io.ashlar.backup.format.ObjectId;
+import io.ashlar.common.WallClock;
+import io.ashlar.metadata.state.BackupStatus;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt to verify a policy's series, and then its former series in the order of their ids.
+ * The cursor is the id of a pack, or {@code SERIES/PACK} in a former series.
+ */
+final class PolicyVerification {
+    private static final Logger LOG = LoggerFactory.getLogger(PolicyVerification.class);
+    private static final Duration LISTING_PATIENCE = Duration.ofMinutes(5);
+
+    private final Assignment assignment;
+    private final Repository repository;
+    private final LongConsumer pacer;
+    private final BooleanSupplier isReportDue;
+    private final WallClock clock;
+    private final BackupStatus.Verification begun;
+
+    PolicyVerification(
+            Assignment assignment,
+            Repository repository,
+            LongConsumer pacer,
+            BooleanSupplier isReportDue,
+            WallClock clock) {
+        this.assignment = assignment;
+        this.repository = repository;
+        this.pacer = pacer;
+        this.isReportDue = isReportDue;
+        this.clock = clock;
+        this.begun = assignment.policy().status().verification();
+    }
+
+    void run(Series series, Manifest newest) {
+        boolean isInFormerSeries = begun.cursor().contains("/");
+        Verifier verifier =
+                isInFormerSeries ? new Verifier(series) : verifyPacks(series, newest, "");
+        Inventory after = verifier.finish(newest);
+        assignment.update(next -> {
+            Findings.record(next, after);
+            next.isRequested |= after.needsRepair();
+        });
+        if (assignment.hasLedger()) {
+            for (UUID id : repository.catalog().related(series.id(), newest, LISTING_PATIENCE)) {
+                String prefix = Backup.id(id) + "/";
+                if (!isInFormerSeries
+                        || begun.cursor().startsWith(prefix)
+                        || begun.cursor().compareTo(prefix) < 0) {
+                    verifyFormer(repository.series(id), prefix);
+                }
+            }
+        }
+        SortedSet<String> stillLost =
+                Findings.stillLost(repository, assignment.policy().status().ledger().lostBackups());
+        assignment.update(next -> {
+            next.task = Optional.empty();
+            next.error = "";
+            SortedSet<String> lost = new TreeSet<>(next.ledger.lostBackups());
+            lost.retainAll(stillLost);
+            next.ledger = next.ledger.withLost(lost);
+            next.verification = new BackupStatus.Verification(false, "", clock.millis());
+        });
+    }
+
+    /** Reports only damage that is not marked yet, so that an operator can accept a loss. */
+    private void verifyFormer(Series series, String prefix) {
+        Optional<Committed> before = series.history().newest();
+        if (before.isEmpty()) {
+            return;
+        }
+        Verifier verifier = verifyPacks(series, before.get().manifest(), prefix);
+        // A copy of this cluster may have continued and pruned the series meanwhile.
+        Manifest newest = series.history().newest().orElse(before.get()).manifest();
+        SortedSet<Long> found = Inventory.of(series, newest).unmarkedDamagedRuns();
+        if (!found.isEmpty()) {
+            assignment.update(next -> {
+                SortedSet<String> lost = new TreeSet<>(next.ledger.lostBackups());
+                found.forEach(run -> lost.add(Backup.id(series.id(), run)));
+                next.ledger = next.ledger.withLost(Findings.bounded(lost));
+            });
+        }
+        verifier.finish(newest);
+    }
+
+    private Verifier verifyPacks(Series series, Manifest newest, String prefix) {
+        Verifier verifier = new Verifier(series);
+        Inventory inventory = Inventory.of(series, newest);
+        long total = inventory.bytes();
+        Optional<ObjectId> cursor =
+                begun.cursor().startsWith(prefix)
+                        ? ObjectId.parse(begun.cursor().substring(prefix.length()))
+                        : Optional.empty();
+        long done = 0;
+        for (var pack : inventory.packs().entrySet()) {
+            done += pack.getValue();
+            if (cursor.isPresent() && pack.getKey().compareTo(cursor.get()) <= 0) {
+                continue;
+            }
+            assignment.policy();
+            pacer.accept(pack.getValue());
+            if (!verifier.verify(pack.getKey(), pack.getValue())) {
+                LOG.warn(
+                        "pack {}{} of backup policy {} is damaged",
+                        prefix,
+                        pack.getKey(),
+                        assignment.name());
+            }
+            long position = done;
+            if (isReportDue.getAsBoolean()) {
+                assignment.update(next -> {
+                    next.task =
+                            next.task.map(task -> task.advanced(position, total).withoutFailures());
+                    next.verification =
+                            new BackupStatus.Verification(
+                                    true, prefix + pack.getKey(), begun.doneMillis());
+                });
+            }
+        }
+        return verifier;
+    }
+}

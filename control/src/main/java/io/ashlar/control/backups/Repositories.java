@@ -1,0 +1,186 @@
+package io.ashlar.control.backups;
+
+import io.ashlar.backup.Futures;
+import io.ashlar.backup.Repository;
+import io.ashlar.backup.format.RepositoryKey;
+import io.ashlar.backup.store.StorageException;
+import io.ashlar.backup.store.StoreLocation;
+import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.ControlState;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/** Opens the repositories of the control state with this node's cluster keys. Thread-safe. */
+public final class Repositories {
+    /** Below the time in which a change request must begin its first step. */
+    private static final int CALL_SECONDS_MAX = 12;
+
+    /** How long a call waits for single series. */
+    public static final Duration PATIENCE = Duration.ofSeconds(9);
+
+    private static final int CALLS_PER_SOURCE_MAX = 8;
+
+    /** A repository's location and key, in clear. */
+    public record Access(StoreLocation location, RepositoryKey key) {
+        public BackupRepository seal(String name, ClusterKeys keys) {
+            StoreLocation.Options options = location.options();
+            boolean hasToken = options.sessionToken().length() > 0;
+            byte[] secret =
+                    (text(location.secretAccessKey())
+                                    + (hasToken ? "\n" + text(options.sessionToken()) : ""))
+                            .getBytes(StandardCharsets.UTF_8);
+            byte[] both =
+                    ByteBuffer.allocate(RepositoryKey.BYTES + secret.length)
+                            .put(key.secret().reveal())
+                            .put(secret)
+                            .array();
+            return new BackupRepository(
+                    name,
+                    location.url(),
+                    location.endpoint(),
+                    location.region(),
+                    location.accessKeyId(),
+                    location.caCertificates(),
+                    keys.seal(BackupRepository.purpose(name), both),
+                    new BackupRepository.Options(
+                            hasToken, options.usesCredentialChain(), options.usesVirtualHost()));
+        }
+
+        private static String text(Secret secret) {
+            return new String(secret.reveal(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private final Supplier<ClusterKeys> keys;
+    private final Map<String, Integer> calls = new ConcurrentHashMap<>();
+
+    public Repositories(Supplier<ClusterKeys> keys) {
+        this.keys = keys;
+    }
+
+    /** Throws a {@link StorageException} if this node lacks the cluster key. */
+    public Access access(BackupRepository repository) {
+        byte[] both =
+                keys.get()
+                        .open(BackupRepository.purpose(repository.name()), repository.secrets())
+                        .orElseThrow(() ->
+                                StorageException.unavailable(
+                                        "cluster key "
+                                                + repository.secrets().key()
+                                                + ", which encrypts the secrets of repository "
+                                                + repository.name()
+                                                + ", is missing",
+                                        "put it back into the key file"));
+        BackupRepository.Options options = repository.options();
+        String secrets =
+                new String(
+                        both,
+                        RepositoryKey.BYTES,
+                        both.length - RepositoryKey.BYTES,
+                        StandardCharsets.UTF_8);
+        int end = options.hasSessionToken() ? secrets.lastIndexOf('\n') : secrets.length();
+        Secret secret = Secret.of(secrets.substring(0, end));
+        Secret token = Secret.of(secrets.substring(end).strip());
+        return new Access(
+                new StoreLocation(
+                        repository.url(),
+                        repository.endpoint(),
+                        repository.region(),
+                        repository.accessKeyId(),
+                        secret,
+                        repository.caCertificates(),
+                        new StoreLocation.Options(
+                                token, options.usesCredentialChain(), options.usesVirtualHost())),
+                new RepositoryKey(Secret.of(Arrays.copyOf(both, RepositoryKey.BYTES))));
+    }
+
+    public static BackupRepository named(ControlState state, String name) {
+        BackupRepository repository = state.backups().repositories().get(name);
+        if (repository == null) {
+            throw new StorageException(
+                    StorageException.Kind.MISSING,
+                    "there is no repository '"
+                            + name
+                            + "'; list them with 'ashlar backup repository list'");
+        }
+        return repository;
+    }
+
+    /**
+     * Blocks for as long as the repository does.
+     *
+     * @param pace see {@link StoreLocation#open(LongConsumer)}
+     */
+    Repository open(BackupRepository repository, LongConsumer pace) {
+        Access access = access(repository);
+        return Repository.open(access.location().open(pace), access.key());
+    }
+
+    /** Opens a repository for one short piece of work; see {@link #call}. */
+    public <T> T with(BackupRepository repository, Function<Repository, T> work) {
+        return call(
+                repository.url(),
+                () -> {
+                    try (Repository open = open(repository, _ -> {})) {
+                        return work.apply(open);
+                    }
+                });
+    }
+
+    /** Runs work that may hang on a thread of its own, and waits a limited time for it. */
+    public <T> T call(String source, Callable<T> work) {
+        if (calls.merge(source, 1, Integer::sum) > CALLS_PER_SOURCE_MAX) {
+            endCall(source);
+            throw silent(source);
+        }
+        FutureTask<T> task = new FutureTask<>(work);
+        threads("backup-call")
+                .newThread(() -> {
+                    task.run();
+                    endCall(source);
+                })
+                .start();
+        try {
+            return task.get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (ExecutionException _) {
+            return Futures.await(task);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw silent(source);
+        } catch (TimeoutException _) {
+            throw silent(source);
+        } finally {
+            task.cancel(true);
+        }
+    }
+
+    private void endCall(String source) {
+        calls.computeIfPresent(source, (_, count) -> count == 1 ? null : count - 1);
+    }
+
+    private static StorageException silent(String source) {
+        return StorageException.unavailable(
+                source + " does not answer in time",
+                "check its server and the network, and try again");
+    }
+
+    /** Daemon threads, so that a hung file system cannot keep the node from stopping. */
+    static ThreadFactory threads(String name) {
+        return Thread.ofPlatform().daemon().name(name + "-", 1).factory();
+    }
+}

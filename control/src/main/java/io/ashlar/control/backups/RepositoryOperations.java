@@ -1,0 +1,203 @@
+package io.ashlar.control.backups;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.backup.Futures;
+import io.ashlar.backup.Repository;
+import io.ashlar.backup.format.RepositoryKey;
+import io.ashlar.backup.store.ObjectStore;
+import io.ashlar.backup.store.StorageException;
+import io.ashlar.backup.store.StoreLocation;
+import io.ashlar.common.Secret;
+import io.ashlar.control.access.KeyOperations;
+import io.ashlar.control.core.ChangeRequest;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.Peers;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.ControlStateMachine;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** Requests about backup repositories. */
+public final class RepositoryOperations {
+
+    private static final int SECRET_MAX = 512;
+
+    private final ControlAccess control;
+    private final LocalNode local;
+    private final Peers peers;
+    private final KeyOperations keys;
+    private final Repositories repositories;
+
+    public RepositoryOperations(
+            ControlAccess control,
+            LocalNode local,
+            Peers peers,
+            KeyOperations keys,
+            Repositories repositories) {
+        this.control = control;
+        this.local = local;
+        this.peers = peers;
+        this.keys = keys;
+        this.repositories = repositories;
+    }
+
+    public List<BackupSchemas.BackupRepository> list() {
+        return control.current().backups().repositories().values().stream()
+                .map(repository -> view(repository, null))
+                .toList();
+    }
+
+    private static BackupSchemas.BackupRepository view(
+            BackupRepository repository, @Nullable Boolean isCreated) {
+        return new BackupSchemas.BackupRepository(
+                repository.name(),
+                repository.url(),
+                orNull(repository.endpoint()),
+                orNull(repository.region()),
+                orNull(repository.accessKeyId()),
+                repository.options().usesCredentialChain() ? true : null,
+                repository.options().usesVirtualHost() ? true : null,
+                isCreated);
+    }
+
+    public void delete(String name) {
+        control.submit(new Command.DeleteBackupRepository(name));
+    }
+
+    private static @Nullable String orNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    /** Opens the repository first. Only a new name, or an explicit request, creates one. */
+    public BackupSchemas.BackupRepository set(
+            String name, BackupSchemas.SetBackupRepository request) {
+        Repositories.Access access = access(request);
+        ControlState state = control.current();
+        BackupRepository former = state.backups().repositories().get(name);
+        if (former != null
+                && !repositories
+                        .access(former)
+                        .key()
+                        .fingerprint()
+                        .equals(access.key().fingerprint())) {
+            throw ControlException.conflict(
+                    "exists",
+                    "repository " + name + " exists, and has another key",
+                    "give its key file, or choose another name");
+        }
+        BackupRepository repository = access.seal(name, keys.shared());
+        Command command =
+                new Command.SetBackupRepository(
+                        repository, Optional.ofNullable(former).map(BackupRepository::secrets));
+        if (ControlStateMachine.apply(state, state.index() + 1, command).outcome()
+                instanceof Outcome.Rejected rejected) {
+            throw ControlException.of(rejected);
+        }
+        boolean mayCreate = former == null || Boolean.TRUE.equals(request.create());
+        Boolean isCreated =
+                ChangeRequest.isCurrentDryRun()
+                        ? null
+                        : repositories.call(repository.url(), () -> open(name, access, mayCreate));
+        control.submit(command);
+        return view(repository, isCreated);
+    }
+
+    /** Returns whether it has created the repository. */
+    private static boolean open(String name, Repositories.Access access, boolean mayCreate) {
+        ObjectStore store = access.location().open();
+        try (store) {
+            if (!mayCreate && !Repository.existsIn(store)) {
+                throw StorageException.invalid(
+                        "repository "
+                                + name
+                                + " exists, but "
+                                + access.location().url()
+                                + " has no repository",
+                        "correct the URL or mount its file system, or add --create for a new, empty one");
+            }
+        }
+        try (Repository repository =
+                Repository.openOrCreate(access.location().open(), access.key())) {
+            return repository.isNew();
+        }
+    }
+
+    private static Repositories.Access access(BackupSchemas.SetBackupRepository request) {
+        RepositoryKey key =
+                RepositoryKey.parse(ControlException.required(request.keySecret(), "keySecret"))
+                        .orElseThrow(() ->
+                                ControlException.invalid(
+                                        "this is not the key of a backup repository",
+                                        "give the key file that 'ashlar backup repository add' has written"));
+        String secret = Objects.requireNonNullElse(request.secretAccessKey(), "");
+        if (secret.length() > SECRET_MAX) {
+            throw ControlException.invalid(
+                    "the secret access key is too long",
+                    "give up to " + SECRET_MAX + " characters");
+        }
+        var location =
+                new StoreLocation(
+                        ControlException.required(request.url(), "url"),
+                        Objects.requireNonNullElse(request.endpoint(), ""),
+                        Objects.requireNonNullElse(request.region(), ""),
+                        Objects.requireNonNullElse(request.accessKeyId(), ""),
+                        Secret.of(secret),
+                        Objects.requireNonNullElse(request.caCertificates(), ""),
+                        new StoreLocation.Options(
+                                Secret.of(
+                                        Objects.requireNonNullElse(
+                                                request.secretSessionToken(), "")),
+                                Boolean.TRUE.equals(request.credentialChain()),
+                                Boolean.TRUE.equals(request.virtualHost())));
+        return new Repositories.Access(location, key);
+    }
+
+    public List<BackupSchemas.RepositoryCheck> checkAll(String name) {
+        ControlState state = control.current();
+        Repositories.named(state, name);
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<BackupSchemas.RepositoryCheck>> checks = new ArrayList<>();
+            for (NodeRecord node : state.nodes().values()) {
+                checks.add(
+                        threads.submit(() ->
+                                node.id().equals(local.self().node())
+                                        ? check(name)
+                                        : check(node, name)));
+            }
+            return checks.stream().map(Futures::await).toList();
+        }
+    }
+
+    private BackupSchemas.RepositoryCheck check(NodeRecord node, String name) {
+        try {
+            return peers.checkRepository(node, name);
+        } catch (ControlException e) {
+            return new BackupSchemas.RepositoryCheck(node.id().value(), e.getMessage(), null);
+        }
+    }
+
+    public BackupSchemas.RepositoryCheck check(String name) {
+        int node = local.self().node().value();
+        try {
+            return repositories.with(
+                    Repositories.named(control.current(), name),
+                    repository ->
+                            new BackupSchemas.RepositoryCheck(
+                                    node, null, repository.checkWritable(node)));
+        } catch (StorageException e) {
+            return new BackupSchemas.RepositoryCheck(node, e.getMessage(), null);
+        }
+    }
+}

@@ -1,0 +1,259 @@
+package io.ashlar.control.backups;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.backup.Backup;
+import io.ashlar.backup.Catalog;
+import io.ashlar.backup.Series;
+import io.ashlar.backup.format.Manifest;
+import io.ashlar.backup.nbd.NbdAddress;
+import io.ashlar.backup.nbd.NbdImage;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.cluster.JobStamps;
+import io.ashlar.control.core.ChangeRequest;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.volumes.VolumeOperations;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.state.BackupTask;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ExternalBase;
+import io.ashlar.metadata.state.JobKind;
+import io.ashlar.metadata.state.JobRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Requests that create a volume with an external base. */
+public final class RestoreOperations {
+    private final ControlAccess control;
+    private final VolumeOperations volumes;
+    private final JobStamps stamps;
+    private final Repositories repositories;
+
+    public RestoreOperations(
+            ControlAccess control,
+            VolumeOperations volumes,
+            JobStamps stamps,
+            Repositories repositories) {
+        this.control = control;
+        this.volumes = volumes;
+        this.stamps = stamps;
+        this.repositories = repositories;
+    }
+
+    public List<BackupSchemas.Fill> list() {
+        ControlState state = control.current();
+        return state.backups().bases().entrySet().stream()
+                .filter(each -> !VolumeRules.present(state, each.getKey()).isTrashed())
+                .map(each -> view(state, each.getKey(), each.getValue(), null))
+                .sorted(Comparator.comparing(BackupSchemas.Fill::volume))
+                .toList();
+    }
+
+    private static BackupSchemas.Fill view(
+            ControlState state, VolumeId id, ExternalBase base, @Nullable String warning) {
+        VolumeRecord volume = VolumeRules.present(state, id);
+        Optional<JobRecord> job =
+                state.jobs().all().values().stream()
+                        .filter(each ->
+                                each.kind() instanceof JobKind.Flatten flatten
+                                        && flatten.volume().equals(id))
+                        .reduce((_, later) -> later);
+        String source =
+                switch (base) {
+                    case ExternalBase.OfNbd nbd -> nbd.url();
+                    case ExternalBase.OfBackup backup ->
+                            "backup "
+                                    + Backup.id(backup.series(), backup.run())
+                                    + " in "
+                                    + backup.repository();
+                };
+        return new BackupSchemas.Fill(
+                volume.name(),
+                volume.bytes(),
+                source,
+                job.map(JobRecord::id).orElse(null),
+                job.map(each -> (int) (100 * each.done() / Math.max(1, each.total()))).orElse(0),
+                warning);
+    }
+
+    private record Found(
+            Backup backup, List<Manifest.Settings> volumes, @Nullable String warning) {}
+
+    /** Creates no volume if one of the names is taken. */
+    public List<BackupSchemas.Fill> restore(BackupSchemas.RestoreBackup request) {
+        String repository = ControlException.required(request.repository(), "repository");
+        ControlState state = control.current();
+        Found found = find(Repositories.named(state, repository), request);
+        checkIsNewest(state, request, found.backup());
+        if (request.name() != null && (found.volumes().size() > 1 || request.suffix() != null)) {
+            throw ControlException.invalid(
+                    "a new name is for a single volume",
+                    "choose one volume, or give only a suffix");
+        }
+        List<Supplier<Command.CreateWithBase>> creations = new ArrayList<>();
+        for (Manifest.Settings settings : found.volumes()) {
+            var base =
+                    new ExternalBase.OfBackup(
+                            repository,
+                            found.backup().series(),
+                            found.backup().run(),
+                            settings.name(),
+                            settings.bytes());
+            VolumeSchemas.CreateVolume volume = volume(request, settings);
+            if (state.volumeNamed(String.valueOf(volume.name())).isPresent()) {
+                throw ControlException.conflict(
+                        "exists",
+                        "volume " + volume.name() + " exists",
+                        "restore under another name (--as, --suffix), or rename that volume");
+            }
+            creations.add(() -> command(volume, base));
+        }
+        return creations.stream()
+                .map(Supplier::get)
+                .map(command -> create(command, found.warning()))
+                .toList();
+    }
+
+    /** A repository that has lost a policy's newest backup without a trace offers an older one. */
+    private static void checkIsNewest(
+            ControlState state, BackupSchemas.RestoreBackup request, Backup found) {
+        BackupPolicy policy = state.backups().policies().get(String.valueOf(request.backup()));
+        if (policy == null || !policy.settings().repository().equals(request.repository())) {
+            return;
+        }
+        BackupStatus status = policy.status();
+        boolean isPublished =
+                status.task()
+                        .filter(task -> task.kind() == BackupTask.Kind.PRUNE && !task.isFailed())
+                        .isEmpty();
+        Stream<String> known =
+                Stream.concat(
+                        status.ledger().lostBackups().stream(),
+                        status
+                                .last()
+                                .filter(_ -> isPublished)
+                                .map(last -> Backup.id(status.series(), last.number()))
+                                .stream());
+        known.filter(each ->
+                        Backup.Id.parse(each)
+                                .filter(id ->
+                                        id.series().equals(Backup.id(found.series()))
+                                                && id.run() > found.run())
+                                .isPresent())
+                .findFirst()
+                .ifPresent(newer -> {
+                    throw ControlException.conflict(
+                            "backup_damaged",
+                            "the repository lacks backup " + newer + " of policy " + policy.name(),
+                            "to restore the newest that it has, give the id " + found.id());
+                });
+    }
+
+    private Found find(BackupRepository source, BackupSchemas.RestoreBackup request) {
+        String wanted = ControlException.required(request.backup(), "backup");
+        boolean isDryRun = ChangeRequest.isCurrentDryRun();
+        return repositories.with(
+                source,
+                repository -> {
+                    Catalog.Found found =
+                            repository.catalog().find(wanted, Repositories.PATIENCE, !isDryRun);
+                    Backup backup = found.backup();
+                    Set<String> names =
+                            request.volumes() == null || request.volumes().isEmpty()
+                                    ? backup.volumes().keySet()
+                                    : request.volumes().stream()
+                                            .map(backup::volume)
+                                            .collect(Collectors.toSet());
+                    Series series = repository.series(backup.series());
+                    if (!isDryRun) {
+                        series.pins().tryToAdd(backup.run(), control.env().millis());
+                    }
+                    return new Found(
+                            backup,
+                            series.history().manifest(backup.run()).volumes().stream()
+                                    .map(Manifest.Volume::settings)
+                                    .filter(each -> names.contains(each.name()))
+                                    .toList(),
+                            found.warning()
+                                    .orElse(
+                                            backup.isDamaged()
+                                                    ? "backup "
+                                                            + backup.id()
+                                                            + " is damaged, so a part of it may be unreadable"
+                                                    : null));
+                });
+    }
+
+    private static VolumeSchemas.CreateVolume volume(
+            BackupSchemas.RestoreBackup request, Manifest.Settings settings) {
+        String name =
+                Objects.requireNonNullElse(
+                        request.name(),
+                        settings.name() + Objects.requireNonNullElse(request.suffix(), ""));
+        // Drivers identify volumes by their labels, so a copy under another name gets none.
+        SortedMap<String, @Nullable String> labels =
+                name.equals(settings.name()) ? new TreeMap<>(settings.labels()) : null;
+        return new VolumeSchemas.CreateVolume(
+                name,
+                null,
+                settings.bytes(),
+                request.pool(),
+                null,
+                settings.logicalBlockBytes(),
+                null,
+                null,
+                Objects.requireNonNullElse(request.encrypted(), settings.isEncrypted()),
+                null,
+                labels,
+                null);
+    }
+
+    public BackupSchemas.Fill importLive(BackupSchemas.LiveImport request) {
+        String url = ControlException.required(request.source(), "source");
+        NbdAddress address = NbdAddress.parse(url);
+        long bytes = repositories.call(address.toString(), () -> NbdImage.probe(address));
+        return create(
+                command(
+                        new VolumeSchemas.CreateVolume(
+                                request.name(),
+                                null,
+                                Math.ceilDiv(bytes, Sizes.BLOCK_BYTES) * Sizes.BLOCK_BYTES,
+                                request.pool(),
+                                null,
+                                request.logicalBlockBytes(),
+                                null,
+                                null,
+                                request.encrypted(),
+                                null,
+                                null,
+                                null),
+                        new ExternalBase.OfNbd(url, bytes)),
+                null);
+    }
+
+    private Command.CreateWithBase command(VolumeSchemas.CreateVolume volume, ExternalBase base) {
+        return new Command.CreateWithBase(volumes.creation(volume), base, stamps.now());
+    }
+
+    private BackupSchemas.Fill create(Command.CreateWithBase command, @Nullable String warning) {
+        VolumeId id = new VolumeId(control.submit(command).value());
+        return view(control.current(), id, command.base(), warning);
+    }
+}

@@ -1,0 +1,80 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.metadata.healing.Votes;
+import java.util.function.Consumer;
+
+/** The Raft quorum and the placement groups. */
+final class AvailabilityChecks {
+    private AvailabilityChecks() {}
+
+    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+        if (!survey.isInTouch()) {
+            int self = survey.self().value();
+            raise.accept(
+                    HealthCode.NO_QUORUM.about(
+                            Subjects.node(self),
+                            "node " + self + " has no contact with a Raft leader",
+                            "start the voters that are down, or repair the network between them; if they are lost, see 'ashlar recovery start --help'"));
+        } else if (survey.groups().isEmpty()) {
+            raise.accept(
+                    HealthCode.NOT_FOUNDED.about(
+                            Subjects.CLUSTER,
+                            "the cluster is not founded yet",
+                            "start all of its voters; the first node's log says what it waits for"));
+        } else {
+            // Only with a leader: a stale view would blame groups that others serve.
+            survey.groups().forEach((pool, groups) -> checkPool(pool, groups, raise));
+            checkQuorum(survey, raise);
+        }
+    }
+
+    /** A cluster of one or two nodes cannot have a spare voter, and is not warned. */
+    private static void checkQuorum(ClusterSurvey survey, Consumer<Condition> raise) {
+        Quorum quorum = Quorum.of(survey);
+        if (quorum.spare() > 0 || survey.nodes().size() < Votes.WANTED) {
+            return;
+        }
+        String message =
+                "the Raft majority has no spare: %s of %s voters are known to work"
+                        .formatted(quorum.working().size(), quorum.voters().size());
+        if (quorum.missing().isEmpty()) {
+            raise.accept(
+                    HealthCode.QUORUM_AT_RISK.about(
+                            Subjects.CLUSTER,
+                            message,
+                            "stop no voter; a spare needs three nodes that are up and active, and"
+                                    + " 'ashlar cluster set --voters' above 1"));
+        }
+        for (int node : quorum.missing()) {
+            raise.accept(
+                    HealthCode.QUORUM_AT_RISK.about(
+                            Subjects.node(node),
+                            message + ", and node " + node + " is not",
+                            "stop no other voter; bring it back, or move its vote with 'ashlar node"
+                                    + " rebuild %s'".formatted(node)));
+        }
+    }
+
+    private static void checkPool(
+            String pool, ClusterSchemas.Groups groups, Consumer<Condition> raise) {
+        String message = "pool %s: %s of %s placement groups are %s";
+        if (groups.unavailable() > 0) {
+            raise.accept(
+                    HealthCode.GROUPS_UNAVAILABLE.about(
+                            "pool/" + pool,
+                            message.formatted(
+                                    pool, groups.unavailable(), groups.total(), "unavailable"),
+                            "start the nodes that are down; 'ashlar status' gives the reasons"));
+        }
+        if (groups.degraded() > 0) {
+            raise.accept(
+                    HealthCode.GROUPS_DEGRADED.about(
+                            "pool/" + pool,
+                            message.formatted(pool, groups.degraded(), groups.total(), "degraded"),
+                            "bring back the missing nodes or disks, and wait for the catch-up;"
+                                    + " 'ashlar job list' shows rebuilds"));
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.backup.Backup;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupRun;
+import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Checks backup policies. */
+public final class BackupChecks {
+    /** A backup is overdue one period after its scheduled time, and at least this long after it. */
+    private static final long GRACE_MILLIS = Duration.ofMinutes(10).toMillis();
+
+    private static final int NAMED_MAX = 5;
+
+    private BackupChecks() {}
+
+    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+        ControlState state = survey.state();
+        for (BackupPolicy policy : state.backups().policies().values()) {
+            String subject = "policy/" + policy.name();
+            String start = "backup policy " + policy.name();
+            BackupStatus status = policy.status();
+            List<VolumeRecord> members = policy.members(state);
+            if (!status.error().isEmpty()) {
+                raise.accept(
+                        about(
+                                HealthCode.VOLUME_BACKUP_FAILED,
+                                subject,
+                                start + " has failed: " + status.error()));
+            }
+            if (survey.nowMillis() > deadlineMillis(policy)
+                    && members.stream()
+                            .anyMatch(volume -> !state.mirrors().isStandby(volume.id()))) {
+                String newest =
+                        status.last()
+                                .map(run ->
+                                        "the newest is from "
+                                                + Instant.ofEpochSecond(run.millis() / 1000))
+                                .orElse("it has none");
+                raise.accept(
+                        HealthCode.VOLUME_BACKUP_OVERDUE.about(
+                                subject,
+                                start + " is overdue: " + newest,
+                                "'ashlar backup status' shows its progress; raise its rate limit or its period if it is too slow"));
+            }
+            damage(status)
+                    .ifPresent(text ->
+                            raise.accept(
+                                    about(
+                                            HealthCode.VOLUME_BACKUP_DAMAGED,
+                                            subject,
+                                            start + text)));
+            if (!status.ledger().lostBackups().isEmpty()) {
+                SortedSet<String> lost = status.ledger().lostBackups();
+                raise.accept(
+                        HealthCode.VOLUME_BACKUP_LOST.about(
+                                subject,
+                                "repository %s has lost %s backups of policy %s: %s"
+                                        .formatted(
+                                                policy.settings().repository(),
+                                                lost.size(),
+                                                policy.name(),
+                                                some(lost)),
+                                "put its objects back and run 'ashlar backup verify %s', or accept the loss with 'ashlar backup policy set %s --forget-lost'"
+                                        .formatted(policy.name(), policy.name())));
+            }
+            checkLostVolumes(state, policy, members.isEmpty(), raise);
+            checkSkipped(state, policy, members, raise);
+        }
+    }
+
+    /** In the form "problem; remedy". */
+    private static Optional<String> damage(BackupStatus status) {
+        if (status.damagedRuns().isEmpty()) {
+            return Optional.empty();
+        }
+        String ids =
+                status.damagedRuns().reversed().stream()
+                        .limit(NAMED_MAX)
+                        .map(run -> Backup.id(status.series(), run))
+                        .collect(Collectors.joining(", "));
+        String unreadable = status.ledger().unreadable();
+        return Optional.of(
+                " has "
+                        + status.damagedRuns().size()
+                        + " damaged backups, such as "
+                        + ids
+                        + (unreadable.isEmpty()
+                                ? "; check the repository's disks and lifecycle rules, and delete them or leave that to retention"
+                                : ", and the newest lacks "
+                                        + unreadable
+                                        + ", which the cluster cannot read; overwrite or discard the blocks that 'ashlar scrub status' lists"));
+    }
+
+    private static void checkLostVolumes(
+            ControlState state, BackupPolicy policy, boolean isEmpty, Consumer<Condition> raise) {
+        Map<BackupPolicy.Loss, List<String>> lost = new EnumMap<>(BackupPolicy.Loss.class);
+        policy.lostVolumes(state)
+                .forEach((name, loss) ->
+                        lost.computeIfAbsent(loss, _ -> new ArrayList<>()).add(name));
+        if (lost.isEmpty() && !isEmpty) {
+            return;
+        }
+        List<String> parts = new ArrayList<>();
+        lost.forEach((loss, names) ->
+                parts.add(
+                        some(names)
+                                + switch (loss) {
+                                    case DELETED -> " (deleted)";
+                                    case REPLACED -> " (another volume has the name now)";
+                                    case OVER_LIMIT ->
+                                            " (beyond "
+                                                    + Limits.VOLUMES_PER_BACKUP_MAX
+                                                    + " volumes)";
+                                }));
+        raise.accept(
+                HealthCode.VOLUME_NOT_BACKED_UP.about(
+                        "policy/" + policy.name(),
+                        "backup policy "
+                                + policy.name()
+                                + (lost.isEmpty()
+                                        ? " has no volume"
+                                        : " does not back up " + String.join(" and ", parts)),
+                        lost.containsKey(BackupPolicy.Loss.OVER_LIMIT)
+                                ? "divide its volumes among several policies"
+                                : "name or select its volumes again with 'ashlar backup policy set "
+                                        + policy.name()
+                                        + "', or delete the policy"));
+    }
+
+    private static String some(Collection<String> names) {
+        return names.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
+                + (names.size() > NAMED_MAX ? " and " + (names.size() - NAMED_MAX) + " more" : "");
+    }
+
+    /**
+     * When a backup that is newer than the last must be complete; the maximum without a schedule.
+     */
+    static long deadlineMillis(BackupPolicy policy) {
+        long period = policy.settings().everySeconds() * 1000;
+        long newest =
+                policy.status().last().map(BackupRun::millis).orElse(policy.status().sinceMillis());
+        return period == 0
+                ? Long.MAX_VALUE
+                : policy.settings().due(newest) + period + Math.max(period, GRACE_MILLIS);
+    }
+
+    private static void checkSkipped(
+            ControlState state,
+            BackupPolicy policy,
+            List<VolumeRecord> members,
+            Consumer<Condition> raise) {
+        for (VolumeRecord volume : members) {
+            if (state.isIncomplete(volume.id()) && !state.mirrors().isStandby(volume.id())) {
+                raise.accept(
+                        HealthCode.SCHEDULE_SKIPS_VOLUME.about(
+                                Subjects.volume(volume.name()),
+                                "backup policy %s skips volume %s, which is being imported or restored"
+                                        .formatted(policy.name(), volume.name()),
+                                "wait until that is complete"));
+            }
+        }
+    }
+
+    /**
+     * @param problem in the form "problem; remedy"
+     */
+    public static Condition stalled(NodeId node, String volume, String problem) {
+        return about(
+                HealthCode.RESTORE_STALLED,
+                Subjects.volume(volume),
+                "node " + node.value() + " cannot fill volume " + volume + ": " + problem);
+    }
+
+    static Condition about(HealthCode code, String subject, String text) {
+        int end = text.lastIndexOf("; ");
+        return end < 0
+                ? code.about(subject, text, "the node's log has more")
+                : code.about(subject, text.substring(0, end), text.substring(end + 2));
+    }
+}

@@ -1,0 +1,117 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.HealthSchemas.HealthReport;
+import io.ashlar.api.HealthSchemas.Mute;
+import io.ashlar.metadata.state.HealthMute;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Runs all checks, and applies the mutes. The result feeds status, the API and the metrics. */
+public final class HealthChecks {
+    public static final String OK = "OK";
+
+    /** The status has fields of its own for these. */
+    private static final Set<String> NOT_IN_WARNINGS =
+            Set.of(
+                    HealthCode.NO_QUORUM.name(),
+                    HealthCode.NOT_FOUNDED.name(),
+                    HealthCode.GROUPS_UNAVAILABLE.name(),
+                    HealthCode.GROUPS_DEGRADED.name(),
+                    HealthCode.QUORUM_AT_RISK.name(),
+                    HealthCode.NODE_DOWN.name(),
+                    HealthCode.DRAIN_BLOCKED.name());
+
+    private static final Set<HealthCode> NODE_OUTAGES =
+            Set.of(HealthCode.NODE_DOWN, HealthCode.NODE_STALLED, HealthCode.NODE_OUT_OF_TOUCH);
+
+    private HealthChecks() {}
+
+    public static HealthReport report(ClusterSurvey survey) {
+        List<HealthMute> mutes =
+                survey.state().administration().mutes().stream()
+                        .filter(mute -> mute.isActive(survey.nowMillis()))
+                        .toList();
+        List<Condition> conditions =
+                check(survey).stream()
+                        .map(condition -> applyMutes(condition, mutes))
+                        .sorted(Comparator.comparing(HealthChecks::severity).reversed())
+                        .toList();
+        String status =
+                conditions.stream()
+                        .filter(HealthChecks::needsAttention)
+                        .map(Condition::severity)
+                        .findFirst()
+                        .orElse(OK);
+        return new HealthReport(
+                status, conditions, mutes.stream().map(HealthChecks::view).toList());
+    }
+
+    private static Set<Condition> check(ClusterSurvey survey) {
+        Set<Condition> found = new LinkedHashSet<>(); // several nodes may report the same one
+        Consumer<Condition> raise = found::add;
+        AvailabilityChecks.run(survey, raise);
+        NodeChecks.run(survey, raise);
+        JoinChecks.run(survey, raise);
+        LinkChecks.run(survey, raise);
+        StorageChecks.run(survey, raise);
+        KeyChecks.run(survey, raise);
+        SnapshotChecks.run(survey, raise);
+        BackupChecks.run(survey, raise);
+        MirrorChecks.run(survey, raise);
+        JobChecks.run(survey, raise);
+        UpgradeChecks.run(survey, raise);
+        RecoveryChecks.run(survey, raise);
+        for (var answer : survey.answers().values()) {
+            if (answer.conditions() != null) {
+                found.addAll(answer.conditions());
+            }
+        }
+        return found;
+    }
+
+    private static Condition applyMutes(Condition condition, List<HealthMute> mutes) {
+        return mutes.stream()
+                .filter(mute -> covers(mute, condition))
+                .max(Comparator.comparingLong(HealthMute::untilMillis))
+                .map(mute -> condition.withMute(view(mute).until()))
+                .orElse(condition);
+    }
+
+    /** Muting a node's outage, as for planned work, also mutes the absence of its vote. */
+    private static boolean covers(HealthMute mute, Condition condition) {
+        return mute.covers(condition.code(), condition.subject())
+                || (condition.code().equals(HealthCode.QUORUM_AT_RISK.name())
+                        && !condition.subject().equals(Subjects.CLUSTER)
+                        && NODE_OUTAGES.stream()
+                                .anyMatch(code -> mute.covers(code.name(), condition.subject())));
+    }
+
+    public static Mute view(HealthMute mute) {
+        return new Mute(
+                mute.code(),
+                mute.subject().isEmpty() ? null : mute.subject(),
+                Instant.ofEpochSecond(mute.untilMillis() / 1000).toString());
+    }
+
+    /** The lines of the status field {@code warnings}. */
+    public static List<String> warnings(HealthReport report) {
+        return report.conditions().stream()
+                .filter(HealthChecks::needsAttention)
+                .filter(condition -> !NOT_IN_WARNINGS.contains(condition.code()))
+                .map(condition -> condition.message() + "; " + condition.remedy())
+                .toList();
+    }
+
+    private static boolean needsAttention(Condition condition) {
+        return condition.mutedUntil() == null && severity(condition) != Severity.INFO;
+    }
+
+    private static Severity severity(Condition condition) {
+        return Severity.valueOf(condition.severity());
+    }
+}

@@ -1,0 +1,104 @@
+package io.ashlar.control.checks;
+
+import static io.ashlar.control.checks.Severity.CRITICAL;
+import static io.ashlar.control.checks.Severity.INFO;
+import static io.ashlar.control.checks.Severity.WARNING;
+
+import io.ashlar.api.HealthSchemas.Condition;
+
+/**
+ * The kinds of health conditions. Alerts and scripts match their names, so a released name never
+ * changes. Each is listed in docs/monitoring.md.
+ */
+public enum HealthCode {
+    NO_QUORUM(
+            CRITICAL, "This node cannot change anything or fail over, and its view may be stale."),
+    NOT_FOUNDED(CRITICAL, "No volume can be created."),
+    GROUPS_UNAVAILABLE(CRITICAL, "I/O to these placement groups waits, and then fails."),
+    GROUPS_DEGRADED(WARNING, "Volumes are available, with fewer replicas than the pool asks for."),
+    QUORUM_AT_RISK(WARNING, "If one more voter fails, nothing can change or fail over."),
+    NODE_DOWN(WARNING, "Hosts lose their paths to it, and its replicas fall behind."),
+    NODE_STALLED(WARNING, "Other nodes take over its volumes and placement groups."),
+    NODE_OUT_OF_TOUCH(WARNING, "It does not learn of changes, and cannot take over from others."),
+    NODE_NOT_STARTED(WARNING, "A machine that serves nothing holds the cluster's credentials."),
+    LINK_LOST(WARNING, "One of the two nodes gives up its volumes and placement groups."),
+    NODE_SLOW(WARNING, "It gives up its roles, and its replicas fall behind if their pools allow."),
+    LINK_SLOW(WARNING, "One of the two nodes gives up its volumes and primary roles."),
+    DEVICE_SLOW(WARNING, "Its replicas are not primaries, and fall behind if their pools allow."),
+    CLOCK_SKEW(
+            WARNING, "Schedules, token expiry, certificates and the audit log use a wrong time."),
+    DRAIN_BLOCKED(WARNING, "The node or device cannot be emptied or removed."),
+    NVME_IDS_EXHAUSTED(WARNING, "Hosts cannot connect to this node by NVMe/TCP."),
+    UPGRADE_INCOMPLETE(INFO, "Features that need newer formats are refused."),
+    UCX_FALLBACK(INFO, "Replication works, with the latency of TCP."),
+    DEVICE_FAILED(WARNING, "Its replicas are rebuilt on other devices, if there are any."),
+    DEVICE_FULL(CRITICAL, "Writes to its placement groups fail."),
+    DEVICE_NEARLY_FULL(WARNING, "Writes will fail when it is full."),
+    SCRUB_OVERDUE(WARNING, "Damaged replicas may go unnoticed until no intact one is left."),
+    METADATA_DISK_LOW(WARNING, "The node stops if it cannot write its Raft log."),
+    METADATA_SNAPSHOT_FAILED(
+            CRITICAL,
+            "Its Raft log grows, starts take longer, and its backups of the control state may be unusable."),
+    BACKUP_FAILED(WARNING, "A recovery from this disk would start from an older control state."),
+    VOLUME_HELD(CRITICAL, "Hosts do not see the volume."),
+    RECOVERY_OPEN(
+            WARNING, "No space is freed, the trash is kept, and schedules and backups pause."),
+    BLOCKS_LOST(CRITICAL, "Reads of these blocks fail until they are written again."),
+    READS_FAILED(CRITICAL, "Hosts get read errors for blocks that are damaged on all replicas."),
+    REPLICAS_INCONSISTENT(CRITICAL, "A disk lost or misplaced a write; reads may have been wrong."),
+    CORRUPTED_IN_TRANSIT(WARNING, "The damaged data was rejected; the commands failed."),
+    KEY_MISSING(CRITICAL, "The node cannot read what is encrypted with this key."),
+    KEY_FILE_INVALID(
+            WARNING, "The node cannot use new cluster keys, and has none after a restart."),
+    SECRETS_UNENCRYPTED(WARNING, "Anyone who can read a metadata directory can read them."),
+    DIRECTORY_EXPOSED(WARNING, "Local users may be able to read volume data or the control state."),
+    CLUSTER_OPEN(WARNING, "Nothing authenticates API clients or other nodes."),
+    CERTIFICATE_EXPIRING(WARNING, "Nodes and clients refuse an expired certificate."),
+    CA_NOT_YET_VALID(
+            WARNING, "Browsers, curl, Prometheus and Ansible refuse the nodes' certificates."),
+    SCHEDULE_LATE(WARNING, "The newest snapshots are older than the schedule promises."),
+    SCHEDULE_SKIPS_VOLUME(WARNING, "The volume gets no scheduled snapshots or backups."),
+    MIRROR_LAGGING(WARNING, "A forced failover would lose more writes than the RPO allows."),
+    MIRROR_FAILED(WARNING, "The copies fall behind until a retry succeeds."),
+    MIRROR_SPLIT_BRAIN(CRITICAL, "Nothing is mirrored, and hosts may be writing on both clusters."),
+    MIRROR_MISMATCH(CRITICAL, "A failover would give hosts wrong data."),
+    MIRROR_NAMES_DIFFER(WARNING, "After a failover, a name has other data than before, or none."),
+    MIRROR_INCOMPLETE(WARNING, "The two clusters do not both have this data."),
+    MIRROR_NO_BACKUP(WARNING, "Neither cluster backs up these volumes."),
+    VOLUME_BACKUP_FAILED(WARNING, "The policy's backups or their verification wait for a retry."),
+    VOLUME_BACKUP_OVERDUE(WARNING, "The newest backup is older than the policy promises."),
+    VOLUME_BACKUP_DAMAGED(WARNING, "Parts of these backups cannot be restored."),
+    VOLUME_BACKUP_LOST(CRITICAL, "These backups cannot be restored."),
+    VOLUME_NOT_BACKED_UP(
+            WARNING, "These volumes get no backups, and retention removes their old ones."),
+    RESTORE_STALLED(CRITICAL, "Reads of blocks that are not copied yet wait, and then fail."),
+    SNAPSHOT_LIMIT(WARNING, "New snapshots are refused, and schedules skip them."),
+    JOB_FAILED(WARNING, "What the job was started for is not done."),
+    JOB_WAITING(INFO, "The job makes no progress."),
+    CONNECTIONS_REFUSED(WARNING, "Hosts or nodes may lack paths to this node."),
+    OPEN_FILES_LOW(INFO, "The node accepts fewer connections than it could."),
+    ERRORS_LOGGED(INFO, "None, unless another condition says so.");
+
+    private final Severity severity;
+    private final String effect;
+
+    HealthCode(Severity severity, String effect) {
+        this.severity = severity;
+        this.effect = effect;
+    }
+
+    public Severity severity() {
+        return severity;
+    }
+
+    /**
+     * A condition of this kind.
+     *
+     * @param subject see {@link Subjects}
+     * @param message what is wrong; it names the subject
+     * @param remedy what to do
+     */
+    public Condition about(String subject, String message, String remedy) {
+        return new Condition(name(), severity.name(), subject, message, effect, remedy, null);
+    }
+}

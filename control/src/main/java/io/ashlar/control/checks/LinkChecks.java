@@ -1,0 +1,69 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.planning.Links.Link;
+import io.ashlar.metadata.state.NodeRecord;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The network between nodes. */
+final class LinkChecks {
+    private LinkChecks() {}
+
+    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+        for (Link link : survey.lostLinks()) {
+            boolean isBothWays = survey.lostLinks().contains(new Link(link.to(), link.from()));
+            if (!isBothWays || link.from().compareTo(link.to()) < 0) {
+                raise.accept(lost(survey, link, isBothWays));
+            }
+        }
+        for (NodeSchemas.Node node : survey.nodes()) {
+            if (node.links() != null) {
+                node.links().forEach(link -> checkTransport(node.id(), link, raise));
+            }
+        }
+    }
+
+    private static Condition lost(ClusterSurvey survey, Link link, boolean isBothWays) {
+        int from = link.from().value();
+        int to = link.to().value();
+        Links links = new Links(survey.lostLinks(), List.of());
+        return HealthCode.LINK_LOST.about(
+                subject(from, to),
+                (isBothWays
+                                ? "nodes %s and %s do not hear each other".formatted(from, to)
+                                : "node %s does not hear node %s".formatted(to, from))
+                        + ", though others hear both",
+                "repair the network from %s to %s%s; until then, node %s hands its roles to others"
+                        .formatted(
+                                address(survey, link.from()),
+                                address(survey, link.to()),
+                                isBothWays ? " and back" : "",
+                                links.yields(link.from()) ? from : to));
+    }
+
+    private static void checkTransport(
+            int from, NodeSchemas.DataLink link, Consumer<Condition> raise) {
+        if (link.reason() != null) {
+            raise.accept(
+                    HealthCode.UCX_FALLBACK.about(
+                            subject(from, link.to()),
+                            "node %s sends to node %s by TCP instead of UCX (%s)"
+                                    .formatted(from, link.to(), link.reason()),
+                            "check 'transport' in the configuration of both, and their RDMA"
+                                    + " devices"));
+        }
+    }
+
+    static String subject(int from, int to) {
+        return "link/" + from + "-" + to;
+    }
+
+    private static String address(ClusterSurvey survey, NodeId id) {
+        NodeRecord node = survey.state().nodes().get(id);
+        return node == null ? id.toString() : node.addresses().liveness();
+    }
+}

@@ -1,0 +1,143 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.common.ByteSize;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Conditions that only the node itself can see. It reports them to the nodes that ask. */
+public record LocalChecks(NodeId node) {
+    static final long METADATA_FREE_BYTES_MIN = 128L << 20;
+
+    /**
+     * @param isExposed whether the node is open, unless that is deliberate and on loopback
+     */
+    public List<Condition> exposure(boolean isExposed) {
+        return raiseIf(
+                isExposed,
+                HealthCode.CLUSTER_OPEN.about(
+                        Subjects.CLUSTER,
+                        "the cluster is open: anyone who reaches its ports can read or delete every"
+                                + " volume",
+                        "see 'ashlar cluster secure --help'"));
+    }
+
+    /** The node renews its certificate at half of its lifetime; at three quarters, that failed. */
+    public List<Condition> certificate(Instant end, Duration lifetime, Instant now) {
+        return raiseIf(
+                now.plus(lifetime.dividedBy(4)).isAfter(end),
+                HealthCode.CERTIFICATE_EXPIRING.about(
+                        subject(),
+                        "the certificate of node %s is valid until %s, and was not renewed"
+                                .formatted(node.value(), end),
+                        "the node's log says why; a restart issues a new one"));
+    }
+
+    /** Nodes do not check the dates of their trust anchor, but most other TLS clients do. */
+    public List<Condition> authority(Instant notBefore, Instant now) {
+        return raiseIf(
+                now.isBefore(notBefore),
+                HealthCode.CA_NOT_YET_VALID.about(
+                        subject(),
+                        "node %s: the cluster's CA is not valid before %s"
+                                .formatted(node.value(), notBefore),
+                        "correct the node's clock; if it is right, the CA was created with a wrong one:"
+                                + " replace it with 'ashlar cluster secure --new-ca'"));
+    }
+
+    public List<Condition> metadataDisk(Path directory, long freeBytes) {
+        return raiseIf(
+                freeBytes < METADATA_FREE_BYTES_MIN,
+                HealthCode.METADATA_DISK_LOW.about(
+                        subject(),
+                        "node %s: the file system of %s has only %s free"
+                                .formatted(node.value(), directory, ByteSize.format(freeBytes)),
+                        "free some space there"));
+    }
+
+    /**
+     * @param exposed the metadata and data directories that other users can access
+     */
+    public List<Condition> directoryModes(List<Path> exposed) {
+        return raiseIf(
+                !exposed.isEmpty(),
+                HealthCode.DIRECTORY_EXPOSED.about(
+                        subject(),
+                        "node %s: other users can access %s"
+                                .formatted(
+                                        node.value(),
+                                        exposed.stream()
+                                                .map(Path::toString)
+                                                .collect(Collectors.joining(", "))),
+                        "run 'chmod o-rwx' on each"));
+    }
+
+    /**
+     * @param blocked draining devices whose replicas do not fit on the node's other devices
+     */
+    public List<Condition> deviceDrains(List<DeviceId> blocked) {
+        return blocked.stream()
+                .map(device ->
+                        HealthCode.DRAIN_BLOCKED.about(
+                                "device/" + device,
+                                "node %s: its other devices have no space for the replicas of device %s"
+                                        .formatted(node.value(), device),
+                                "add a disk to the node, or end the drain with 'ashlar device uncordon %s %s'"
+                                        .formatted(node.value(), device)))
+                .toList();
+    }
+
+    /**
+     * @param problems each names a data directory and the reason
+     */
+    public List<Condition> backups(List<String> problems) {
+        return raiseIf(
+                !problems.isEmpty(),
+                HealthCode.BACKUP_FAILED.about(
+                        subject(),
+                        "node %s cannot back up the control state in %s"
+                                .formatted(node.value(), String.join(", ", problems)),
+                        "free some space there, or correct the directory's owner and mode"));
+    }
+
+    /**
+     * @param problem why the last snapshot of the control state was discarded
+     */
+    public List<Condition> stateSnapshots(Optional<String> problem) {
+        return raiseIf(
+                problem.isPresent(),
+                HealthCode.METADATA_SNAPSHOT_FAILED.about(
+                        subject(),
+                        "node %s cannot take a snapshot of the control state that it could load again: %s"
+                                .formatted(node.value(), problem.orElse("")),
+                        "report this as a bug, with 'ashlar support-bundle'; until it is fixed, keep free space in the metadata directories"));
+    }
+
+    /**
+     * @param isLimited whether the limit on open files has reduced the number of connections
+     */
+    public List<Condition> openFiles(boolean isLimited, int iscsiConnections) {
+        return raiseIf(
+                isLimited,
+                HealthCode.OPEN_FILES_LOW.about(
+                        subject(),
+                        "node %s has file descriptors for only %s iSCSI connections"
+                                .formatted(node.value(), iscsiConnections),
+                        "raise the limit with 'ulimit -n', or LimitNOFILE in the systemd unit, and"
+                                + " restart it"));
+    }
+
+    private String subject() {
+        return Subjects.node(node.value());
+    }
+
+    private static List<Condition> raiseIf(boolean isRaised, Condition condition) {
+        return isRaised ? List.of(condition) : List.of();
+    }
+}

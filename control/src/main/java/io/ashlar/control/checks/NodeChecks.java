@@ -1,0 +1,117 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ControllerRanges;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Checks each node's reachability, stalls, drain progress and clock. */
+final class NodeChecks {
+    private static final long SKEW_MILLIS_MAX = 10_000;
+
+    private NodeChecks() {}
+
+    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+        for (NodeSchemas.Node node : survey.nodes()) {
+            checkLiveness(survey, node, raise);
+            checkNvme(survey.state(), node, raise);
+            if (node.obstacle() != null) {
+                raise.accept(
+                        HealthCode.DRAIN_BLOCKED.about(
+                                Subjects.node(node.id()),
+                                "the drain of node " + node.id() + " cannot finish",
+                                node.obstacle()));
+            }
+        }
+        checkClocks(survey, raise);
+    }
+
+    private static void checkLiveness(
+            ClusterSurvey survey, NodeSchemas.Node node, Consumer<Condition> raise) {
+        String subject = Subjects.node(node.id());
+        String name = "node " + node.id();
+        NodeSchemas.Local answer = survey.answers().get(new NodeId(node.id()));
+        if (answer != null && answer.stalled() != null) {
+            raise.accept(
+                    HealthCode.NODE_STALLED.about(
+                            subject,
+                            "%s is stalled (%s) and gives up its roles"
+                                    .formatted(name, String.join(", ", answer.stalled())),
+                            (answer.inTouch() ? "" : checkRaftPort(node) + ", or ")
+                                    + "restart it if this lasts; its log has a thread dump"));
+        } else if (!node.up() && survey.heard().contains(new NodeId(node.id()))) {
+            raise.accept(
+                    HealthCode.NODE_DOWN.about(
+                            subject,
+                            "%s answers heartbeats, but its API does not answer at %s"
+                                    .formatted(name, node.addresses().api()),
+                            "check the firewall, and whether clients use up its API connections"));
+        } else if (!node.up()) {
+            raise.accept(
+                    HealthCode.NODE_DOWN.about(
+                            subject,
+                            name + " does not answer at " + node.addresses().api(),
+                            "start it; if it is gone for good, see 'ashlar node remove --help'"));
+        } else if (!node.inTouch() && survey.isInTouch()) {
+            raise.accept(
+                    HealthCode.NODE_OUT_OF_TOUCH.about(
+                            subject,
+                            name + " answers, but does not follow the control plane",
+                            checkRaftPort(node)));
+        }
+    }
+
+    private static String checkRaftPort(NodeSchemas.Node node) {
+        return "check that the other nodes reach " + node.addresses().raft();
+    }
+
+    private static void checkNvme(
+            ControlState state, NodeSchemas.Node node, Consumer<Condition> raise) {
+        if (node.addresses().nvme() != null
+                && ControllerRanges.of(state, new NodeId(node.id())).isEmpty()
+                && ControllerRanges.free(state).isEmpty()) {
+            raise.accept(
+                    HealthCode.NVME_IDS_EXHAUSTED.about(
+                            Subjects.node(node.id()),
+                            "node %s has no NVMe controller ids: at most %s nodes serve NVMe"
+                                    .formatted(node.id(), ControllerRanges.COUNT),
+                            "remove 'nvme' from its configuration, or remove another node"));
+        }
+    }
+
+    /**
+     * Compares each clock with the median, so that a wrong local clock does not implicate the
+     * others.
+     */
+    private static void checkClocks(ClusterSurvey survey, Consumer<Condition> raise) {
+        SortedMap<NodeId, Long> offsets = new TreeMap<>();
+        survey.answers()
+                .forEach((node, answer) -> {
+                    Long time = answer.wallMillis();
+                    if (time != null) {
+                        long latest = Math.max(survey.askedMillis(), survey.nowMillis());
+                        offsets.put(node, time - Math.clamp(time, survey.askedMillis(), latest));
+                    }
+                });
+        List<Long> sorted = offsets.values().stream().sorted().toList();
+        offsets.forEach((node, offset) -> {
+            long skew = offset - sorted.get(sorted.size() / 2);
+            if (Math.abs(skew) > SKEW_MILLIS_MAX) {
+                raise.accept(
+                        HealthCode.CLOCK_SKEW.about(
+                                Subjects.node(node.value()),
+                                "the clock of node %s is %s s %s the others"
+                                        .formatted(
+                                                node.value(),
+                                                Math.abs(skew) / 1000,
+                                                skew > 0 ? "ahead of" : "behind"),
+                                "synchronize it with NTP"));
+            }
+        });
+    }
+}

@@ -1,0 +1,51 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.replication.SlowComponent;
+import java.util.List;
+
+/** Conditions for slow nodes, links and devices. All nodes report the same ones. */
+public final class SlowChecks {
+    private SlowChecks() {}
+
+    public static List<Condition> of(List<SlowComponent> slow) {
+        return slow.stream().map(SlowChecks::condition).toList();
+    }
+
+    private static Condition condition(SlowComponent slow) {
+        String figures =
+                " took %s ms, against %s ms elsewhere"
+                        .formatted(millis(slow.nanos()), millis(slow.usualNanos()));
+        String recovery =
+                "; it is used again after %s s at normal speed"
+                        .formatted(slow.holdDownNanos() / 1_000_000_000L);
+        return switch (slow.id()) {
+            case SlowComponent.Node(NodeId node) ->
+                    HealthCode.NODE_SLOW.about(
+                            Subjects.node(node.value()),
+                            "node " + node.value() + " is slow: round trips to it" + figures,
+                            "check its CPU load, swapping, garbage collection and network"
+                                    + recovery);
+            case SlowComponent.Link(NodeId lower, NodeId higher) ->
+                    HealthCode.LINK_SLOW.about(
+                            LinkChecks.subject(lower.value(), higher.value()),
+                            "the link between nodes %s and %s is slow: round trips%s"
+                                    .formatted(lower.value(), higher.value(), figures),
+                            "check the network between them for loss and congestion" + recovery);
+            case SlowComponent.Device(NodeId node, DeviceId device) ->
+                    HealthCode.DEVICE_SLOW.about(
+                            "device/" + device,
+                            "node %s: device %s is slow: writes%s"
+                                    .formatted(node.value(), device, figures),
+                            "check the disk's SMART data and the kernel's log, or replace the disk"
+                                    + recovery
+                                    + ", and after the away time its replicas are rebuilt elsewhere");
+        };
+    }
+
+    private static long millis(long nanos) {
+        return Math.ceilDiv(nanos, 1_000_000);
+    }
+}

@@ -1,0 +1,86 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.SnapshotSchedule;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.function.Consumer;
+
+/** Checks snapshot limits, and schedules that are late or skip volumes. */
+final class SnapshotChecks {
+    private static final long LATE_MILLIS = 60_000;
+    private static final String DELETE_SOME =
+            "delete snapshots, or let the schedules keep fewer; 'ashlar snapshot list' lists them";
+
+    private SnapshotChecks() {}
+
+    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+        checkLimits(survey.state(), raise);
+        for (SnapshotSchedule schedule : survey.state().schedules().values()) {
+            checkImports(survey.state(), schedule, raise);
+            long firstMissed = schedule.due(schedule.doneMillis()) + schedule.everySeconds() * 1000;
+            if (survey.nowMillis() - firstMissed > LATE_MILLIS) {
+                raise.accept(
+                        HealthCode.SCHEDULE_LATE.about(
+                                "schedule/" + schedule.name(),
+                                "snapshots " + schedule.snapshotName(firstMissed) + " are late",
+                                "resolve the other conditions; if there are none, the Raft"
+                                        + " leader's log says why"));
+            }
+        }
+    }
+
+    private static void checkLimits(ControlState state, Consumer<Condition> raise) {
+        int all = 0;
+        for (VolumeRecord volume : state.volumes().values()) {
+            int count = volume.layers().snapshots().size();
+            all += count;
+            if (count >= Limits.SNAPSHOTS_PER_VOLUME_MAX && !volume.isTrashed()) {
+                raise.accept(
+                        HealthCode.SNAPSHOT_LIMIT.about(
+                                Subjects.volume(volume.name()),
+                                "volume %s has %s snapshots, which is the limit"
+                                        .formatted(volume.name(), count),
+                                DELETE_SOME));
+            }
+        }
+        // A schedule takes all of its snapshots or none.
+        int needed =
+                state.schedules().values().stream()
+                        .mapToInt(schedule -> schedule.volumes().size())
+                        .reduce(1, Math::max);
+        if (all + needed > Limits.SNAPSHOTS_MAX) {
+            raise.accept(
+                    HealthCode.SNAPSHOT_LIMIT.about(
+                            Subjects.CLUSTER,
+                            "the cluster has %s snapshots, and the limit is %s"
+                                    .formatted(all, Limits.SNAPSHOTS_MAX),
+                            DELETE_SOME));
+        }
+    }
+
+    private static void checkImports(
+            ControlState state, SnapshotSchedule schedule, Consumer<Condition> raise) {
+        String newest = schedule.snapshotName(schedule.doneMillis());
+        for (VolumeId id : schedule.volumes()) {
+            VolumeRecord volume = state.volumes().get(id);
+            if (volume != null
+                    && !volume.isTrashed()
+                    && state.isIncomplete(id)
+                    && !state.mirrors().isStandby(id)
+                    && volume.layers().snapshotNamed(newest).isEmpty()) {
+                raise.accept(
+                        HealthCode.SCHEDULE_SKIPS_VOLUME.about(
+                                Subjects.volume(volume.name()),
+                                "schedule %s skips volume %s, which is being imported"
+                                        .formatted(schedule.name(), volume.name()),
+                                state.backups().bases().containsKey(id)
+                                        ? "wait for its job"
+                                        : "finish the import with 'ashlar volume import --resume', or cancel"
+                                                + " it with --cancel"));
+            }
+        }
+    }
+}

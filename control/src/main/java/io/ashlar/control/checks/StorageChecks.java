@@ -1,0 +1,90 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.metadata.state.ScrubMark;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Devices, and what scrubs have found on them. */
+final class StorageChecks {
+    private static final String FREE_SPACE =
+            "add disks or nodes, discard unused blocks on the hosts (fstrim), or delete snapshots"
+                    + " or volumes; a deleted volume keeps its space until 'ashlar volume purge'";
+
+    private StorageChecks() {}
+
+    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+        SortedMap<String, Integer> lostBlocks = new TreeMap<>();
+        for (NodeSchemas.Local answer : survey.answers().values()) {
+            answer.devices().forEach(device -> checkDevice(answer.node(), device, raise));
+            ClusterSchemas.NodeScrub scrub = answer.scrub();
+            if (scrub != null) {
+                scrub.unrecoverable()
+                        .forEach(lost -> lostBlocks.merge(lost.volume(), 1, Integer::sum));
+                checkConsistency(answer.node(), scrub, raise);
+            }
+        }
+        checkScrubs(survey, raise);
+        lostBlocks.forEach((volume, count) ->
+                raise.accept(
+                        HealthCode.BLOCKS_LOST.about(
+                                Subjects.volume(volume),
+                                "volume %s: %s blocks have no intact replica"
+                                        .formatted(volume, count),
+                                "restore the blocks that 'ashlar scrub status' lists from a"
+                                        + " backup, and scrub the volume again")));
+    }
+
+    private static void checkScrubs(ClusterSurvey survey, Consumer<Condition> raise) {
+        long overdue =
+                survey.state().jobs().scrubs().values().stream()
+                        .filter(mark -> mark.isOverdue(survey.nowMillis()))
+                        .count();
+        if (overdue > 0) {
+            raise.accept(
+                    HealthCode.SCRUB_OVERDUE.about(
+                            "cluster",
+                            "%s placement groups have had no deep scrub for over %s days"
+                                    .formatted(overdue, ScrubMark.OVERDUE.toDays()),
+                            "see why passes end early with 'ashlar scrub status', or run 'ashlar scrub start --deep'"));
+        }
+    }
+
+    private static void checkDevice(
+            int node, NodeSchemas.Device device, Consumer<Condition> raise) {
+        String subject = "device/" + device.id();
+        String name = "node " + node + ": device " + device.id();
+        if (device.failure() != null) {
+            raise.accept(
+                    HealthCode.DEVICE_FAILED.about(
+                            subject,
+                            name + " has failed (" + device.failure() + ")",
+                            "replace it with 'ashlar device replace %s %s'"
+                                    .formatted(node, device.id())));
+        } else if (Boolean.FALSE.equals(device.writable())) {
+            raise.accept(
+                    HealthCode.DEVICE_FULL.about(
+                            subject, name + " is full, and writes are refused", FREE_SPACE));
+        } else if (Boolean.TRUE.equals(device.nearlyFull())) {
+            raise.accept(
+                    HealthCode.DEVICE_NEARLY_FULL.about(
+                            subject, name + " is nearly full", FREE_SPACE));
+        }
+    }
+
+    private static void checkConsistency(
+            int node, ClusterSchemas.NodeScrub scrub, Consumer<Condition> raise) {
+        if (scrub.inconsistent() > 0) {
+            raise.accept(
+                    HealthCode.REPLICAS_INCONSISTENT.about(
+                            Subjects.node(node),
+                            "node %s: %s blocks had intact replicas that differed"
+                                    .formatted(node, scrub.inconsistent()),
+                            "save the logs with 'ashlar support-bundle', replace the disk that"
+                                    + " differed, and restart this node to clear the count"));
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.ashlar.control.cluster;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.Space;
+import io.ashlar.common.NodeId;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.Growth;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.core.Peers;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Capacity requests. Each node reports its own devices; the node that serves the request sums them.
+ */
+public final class CapacityOperations {
+    /** Below the timeout of peer requests; a slower device is left out of the estimate. */
+    private static final int DEVICE_MILLIS_MAX = 500;
+
+    private final ControlAccess control;
+    private final LocalNode local;
+    private final Peers peers;
+
+    public CapacityOperations(ControlAccess control, LocalNode local, Peers peers) {
+        this.control = control;
+        this.local = local;
+        this.peers = peers;
+    }
+
+    public ClusterSchemas.LocalCapacity local() {
+        long capacity = 0;
+        long used = 0;
+        long available = 0;
+        SortedMap<Integer, Long> blocks = new TreeMap<>();
+        List<ChunkDevice> devices =
+                local.devices().stream()
+                        .flatMap(d -> d.device().stream())
+                        .filter(d -> d.failure().isEmpty())
+                        .toList();
+        NodeRecord node = control.newest().nodes().get(local.self().node());
+        SortedMap<String, Long> availableByDevice = new TreeMap<>();
+        for (ChunkDevice device : devices) {
+            Space space = device.space();
+            capacity += space.capacityBytes();
+            used += space.usedBytes();
+            available += node != null && node.isDraining(device.id()) ? 0 : space.availableBytes();
+            availableByDevice.put(device.id().toString(), space.availableBytes());
+            blocks(device).forEach((pool, count) -> blocks.merge(pool, count, Long::sum));
+        }
+        Growth growth = local.growth();
+        return new ClusterSchemas.LocalCapacity(
+                local.self().node().value(),
+                capacity,
+                used,
+                available,
+                blocks,
+                growth.isKnown() ? growth.bytesPerDay() : null,
+                growth.samples(),
+                growth.seconds(),
+                availableByDevice);
+    }
+
+    private SortedMap<Integer, Long> blocks(ChunkDevice device) {
+        var done = new CompletableFuture<SortedMap<Integer, Long>>();
+        device.blocksOfPools(control.newest().pools().keySet(), Runnable::run, done::complete);
+        try {
+            return done.get(DEVICE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new TreeMap<>();
+        } catch (TimeoutException e) {
+            return new TreeMap<>();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    /**
+     * The cluster's capacity.
+     *
+     * @param lost a node whose loss is to be described
+     */
+    public ClusterSchemas.Capacity all(@Nullable String lost) {
+        ControlState state = control.current();
+        NodeId self = local.self().node();
+        List<NodeRecord> others =
+                state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
+        Map<NodeId, ClusterSchemas.LocalCapacity> answers =
+                new TreeMap<>(peers.get(others, ClusterSchemas.LocalCapacity.class));
+        answers.put(self, local());
+        return new CapacityViews(state, answers)
+                .all(lost == null ? null : Lookup.node(state, lost).id());
+    }
+}

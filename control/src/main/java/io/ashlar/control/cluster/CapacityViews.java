@@ -1,0 +1,246 @@
+package io.ashlar.control.cluster;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.ClusterSchemas.LocalCapacity;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Computes capacity figures from one control state and the nodes' reports. */
+final class CapacityViews {
+    private final ControlState state;
+    private final Map<NodeId, LocalCapacity> answers;
+
+    CapacityViews(ControlState state, Map<NodeId, LocalCapacity> answers) {
+        this.state = state;
+        this.answers = answers;
+    }
+
+    /**
+     * @param lost the node whose loss is to be simulated, if any
+     */
+    ClusterSchemas.Capacity all(@Nullable NodeId lost) {
+        long capacity = sum(_ -> true, LocalCapacity::capacityBytes);
+        long used = sum(_ -> true, LocalCapacity::usedBytes);
+        return new ClusterSchemas.Capacity(
+                capacity,
+                used,
+                state.pools().values().stream().mapToLong(p -> provisioned(p, _ -> true)).sum(),
+                sum(_ -> true, LocalCapacity::availableBytes),
+                state.pools().values().stream().map(this::pool).toList(),
+                domains(),
+                filling(),
+                state.nodes().keySet().stream()
+                        .filter(node -> !answers.containsKey(node))
+                        .map(NodeId::value)
+                        .toList(),
+                lost == null ? null : loss(lost));
+    }
+
+    private long sum(Predicate<NodeId> nodes, ToLongFunction<LocalCapacity> bytes) {
+        return answers.entrySet().stream()
+                .filter(answer -> nodes.test(answer.getKey()))
+                .map(Map.Entry::getValue)
+                .mapToLong(bytes)
+                .sum();
+    }
+
+    /** Provisioned bytes, including all replicas. */
+    private long provisioned(Pool pool, Predicate<VolumeRecord> volumes) {
+        return pool.replicas()
+                * state.volumes().values().stream()
+                        .filter(v -> v.pool() == pool.id() && volumes.test(v))
+                        .mapToLong(VolumeRecord::bytes)
+                        .sum();
+    }
+
+    private ClusterSchemas.PoolCapacity pool(Pool pool) {
+        double used = 0;
+        for (LocalCapacity node : answers.values()) {
+            long all = node.blocks().values().stream().mapToLong(n -> n).sum();
+            long ours = node.blocks().getOrDefault(pool.id(), 0L);
+            used += all == 0 ? 0 : (double) node.usedBytes() * ours / all;
+        }
+        return new ClusterSchemas.PoolCapacity(
+                pool.name(),
+                pool.replicas(),
+                Math.round(used),
+                provisioned(pool, _ -> true),
+                provisioned(pool, VolumeRecord::isInTrash),
+                left(pool));
+    }
+
+    /**
+     * Writable bytes. Chunks are striped over all groups, so the node or device that fills first is
+     * the limit.
+     */
+    private long left(Pool pool) {
+        SortedMap<NodeId, Integer> groups = new TreeMap<>();
+        Map<String, Integer> replicas = new TreeMap<>();
+        for (PgConfig group : state.placementGroups().values()) {
+            if (group.id().pool() == pool.id()) {
+                group.targets().forEach(node -> groups.merge(node, 1, Integer::sum));
+                group.members()
+                        .values()
+                        .forEach(member ->
+                                replicas.merge(member.device().toString(), 1, Integer::sum));
+            }
+        }
+        double least = Double.MAX_VALUE;
+        for (Map.Entry<NodeId, Integer> share : groups.entrySet()) {
+            LocalCapacity node = answers.get(share.getKey());
+            if (node != null) {
+                double free = node.availableBytes();
+                least = Math.min(least, free * pool.pgCount() / share.getValue());
+                least = Math.min(least, bytesPerGroup(node, replicas) * pool.pgCount());
+            }
+        }
+        return least == Double.MAX_VALUE ? 0 : (long) least;
+    }
+
+    /**
+     * How much each of a pool's groups can grow until a device of the node is full. A full device
+     * stops all of the node's groups.
+     *
+     * @param replicas of the pool, by device id
+     */
+    private static double bytesPerGroup(LocalCapacity node, Map<String, Integer> replicas) {
+        Map<String, Long> devices = node.deviceAvailableBytes();
+        return (devices == null ? Map.<String, Long>of() : devices)
+                .entrySet().stream()
+                        .filter(each -> each.getValue() == 0 || replicas.containsKey(each.getKey()))
+                        .mapToDouble(each ->
+                                (double) each.getValue() / replicas.getOrDefault(each.getKey(), 1))
+                        .min()
+                        .orElse(Double.POSITIVE_INFINITY);
+    }
+
+    private List<ClusterSchemas.DomainCapacity> domains() {
+        SortedMap<String, List<NodeId>> domains = new TreeMap<>();
+        for (NodeRecord node : state.nodes().values()) {
+            domains.computeIfAbsent(node.failureDomain(), _ -> new ArrayList<>()).add(node.id());
+        }
+        Map<Integer, Long> promisedPerGroup =
+                state.pools().values().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        Pool::id,
+                                        p ->
+                                                provisioned(p, _ -> true)
+                                                        / p.replicas()
+                                                        / p.pgCount()));
+        List<ClusterSchemas.DomainCapacity> views = new ArrayList<>();
+        domains.forEach((name, nodes) -> {
+            long provisioned = 0;
+            for (PgConfig group : state.placementGroups().values()) {
+                long copies = group.targets().stream().filter(nodes::contains).count();
+                provisioned += copies * promisedPerGroup.getOrDefault(group.id().pool(), 0L);
+            }
+            long capacity = sum(nodes::contains, LocalCapacity::capacityBytes);
+            long used = sum(nodes::contains, LocalCapacity::usedBytes);
+            views.add(
+                    new ClusterSchemas.DomainCapacity(
+                            name,
+                            nodes.stream().map(NodeId::value).toList(),
+                            capacity,
+                            used,
+                            provisioned,
+                            sum(nodes::contains, LocalCapacity::availableBytes)));
+        });
+        return views;
+    }
+
+    /**
+     * Forecasts by the node that fills first: it blocks writes, however much space the others have.
+     */
+    private ClusterSchemas.Filling filling() {
+        long perDay = 0;
+        Double days = null;
+        Integer first = null;
+        int samples = Integer.MAX_VALUE;
+        long seconds = Long.MAX_VALUE;
+        boolean isKnown = true;
+        for (LocalCapacity node : answers.values()) {
+            samples = Math.min(samples, node.samples());
+            seconds = Math.min(seconds, node.seconds());
+            Long rate = node.bytesPerDay();
+            if (rate == null) {
+                isKnown = false;
+                continue;
+            }
+            perDay += rate;
+            double left = (double) node.availableBytes() / Math.max(1, rate);
+            if (rate > 0 && (days == null || left < days)) {
+                days = left;
+                first = node.node();
+            }
+        }
+        return isKnown
+                ? new ClusterSchemas.Filling(perDay, days, first, samples, seconds)
+                : new ClusterSchemas.Filling(null, null, null, samples, seconds);
+    }
+
+    private ClusterSchemas.Loss loss(NodeId lost) {
+        int unavailable = 0;
+        int gone = 0;
+        for (PgConfig group : state.placementGroups().values()) {
+            Pool pool = state.pools().get(group.id().pool());
+            if (pool != null && group.members().containsKey(lost)) {
+                int left = group.members().size() - 1;
+                gone += left == 0 ? 1 : 0;
+                unavailable += left < pool.inSyncMin() ? 1 : 0;
+            }
+        }
+        List<String> problems = new ArrayList<>();
+        long domains =
+                state.nodes().values().stream()
+                        .filter(node -> !node.id().equals(lost) && takesCopies(node))
+                        .map(NodeRecord::failureDomain)
+                        .distinct()
+                        .count();
+        boolean isRemade = true;
+        for (Pool pool : state.pools().values()) {
+            if (pool.replicas() > domains) {
+                isRemade = false;
+                problems.add(
+                        "pool "
+                                + pool.name()
+                                + " needs "
+                                + pool.replicas()
+                                + " replicas, and "
+                                + domains
+                                + " failure domains would be left; add a node to have them"
+                                + " rebuilt");
+            }
+        }
+        long capacity = sum(node -> !node.equals(lost), LocalCapacity::capacityBytes);
+        // If its replicas cannot be rebuilt, the other nodes' usage does not change.
+        long used =
+                isRemade
+                        ? sum(_ -> true, LocalCapacity::usedBytes)
+                        : sum(node -> !node.equals(lost), LocalCapacity::usedBytes);
+        if (used > capacity) {
+            problems.add(
+                    "the other nodes do not have enough free space for all of its replicas; add"
+                            + " devices or a node, or delete volumes");
+        }
+        return new ClusterSchemas.Loss(
+                lost.value(), capacity, capacity - used, unavailable, gone, problems);
+    }
+
+    private static boolean takesCopies(NodeRecord node) {
+        return node.adminState() == NodeRecord.AdminState.ACTIVE && !node.devices().isEmpty();
+    }
+}

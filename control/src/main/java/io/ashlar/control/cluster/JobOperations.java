@@ -1,0 +1,144 @@
+package io.ashlar.control.cluster;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.views.JobViews;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.JobKind;
+import io.ashlar.metadata.state.JobRecord;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Lists, starts, pauses, resumes and cancels jobs. */
+public final class JobOperations {
+    private final ControlAccess control;
+    private final ClusterOperations cluster;
+    private final JobStamps stamps;
+
+    public JobOperations(ControlAccess control, ClusterOperations cluster, JobStamps stamps) {
+        this.control = control;
+        this.cluster = cluster;
+        this.stamps = stamps;
+    }
+
+    /** All retained jobs, oldest first. */
+    public List<ClusterSchemas.Job> list() {
+        ControlState state = control.current();
+        return state.jobs().all().values().stream().map(job -> JobViews.of(state, job)).toList();
+    }
+
+    public ClusterSchemas.Job show(String text) {
+        return show(control.current(), text);
+    }
+
+    private static ClusterSchemas.Job show(ControlState state, String text) {
+        JobRecord job = state.jobs().all().get(id(text));
+        if (job == null) {
+            throw ControlException.notFound(
+                    "there is no job '" + text + "'", "list the jobs with 'ashlar job list'");
+        }
+        return JobViews.of(state, job);
+    }
+
+    private static long id(String text) {
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw ControlException.notFound(
+                    "there is no job '" + text + "'",
+                    "jobs have numbers; list them with 'ashlar job list'");
+        }
+    }
+
+    public ClusterSchemas.Job start(ClusterSchemas.StartJob request) {
+        ControlState state = control.current();
+        JobKind kind = kind(state, request);
+        long id = control.submit(new Command.StartJob(kind, stamps.now())).value();
+        return show(control.newest(), Long.toString(id));
+    }
+
+    private JobKind kind(ControlState state, ClusterSchemas.StartJob request) {
+        String kind = request.kind() == null ? "" : request.kind().toUpperCase(Locale.ROOT);
+        return switch (kind) {
+            case "DRAIN" -> new JobKind.Drain(node(state, request).id());
+            case "REBUILD" -> rebuild(node(state, request));
+            case "REBALANCE" -> new JobKind.Rebalance(0);
+            case "SCRUB" ->
+                    new JobKind.Scrub(volume(state, request), Boolean.TRUE.equals(request.deep()));
+            case "FLATTEN" -> flatten(state, request);
+            case "MOVE_POOL" -> movePool(state, request);
+            default ->
+                    throw ControlException.invalid(
+                            "there is no job of kind '" + request.kind() + "'",
+                            "give DRAIN, REBUILD, REBALANCE, SCRUB, FLATTEN or MOVE_POOL");
+        };
+    }
+
+    private static NodeRecord node(ControlState state, ClusterSchemas.StartJob request) {
+        if (request.node() == null) {
+            throw ControlException.invalid(
+                    "a job of kind " + request.kind() + " is about a node, and none is named",
+                    "give 'node'");
+        }
+        return Lookup.node(state, Integer.toString(request.node()));
+    }
+
+    private JobKind rebuild(NodeRecord node) {
+        if (cluster.node(Integer.toString(node.id().value())).up()) {
+            throw ControlException.conflict(
+                    "in_use",
+                    node.id() + " is up, so what it holds is not lost",
+                    "drain it to have it emptied");
+        }
+        return new JobKind.Rebuild(node.process());
+    }
+
+    private static JobKind flatten(ControlState state, ClusterSchemas.StartJob request) {
+        if (request.volume() == null) {
+            throw ControlException.invalid(
+                    "a job of kind FLATTEN is about a volume, and none is named", "give 'volume'");
+        }
+        VolumeRecord volume = Lookup.volume(state, request.volume());
+        return new JobKind.Flatten(volume.id(), volume.layers().since());
+    }
+
+    private JobKind movePool(ControlState state, ClusterSchemas.StartJob request) {
+        if (request.volume() == null || request.pool() == null) {
+            throw ControlException.invalid(
+                    "a job of kind MOVE_POOL is about a volume and a pool, and one is missing",
+                    "give 'volume' and 'pool'");
+        }
+        VolumeRecord volume = Lookup.volume(state, request.volume());
+        Pool pool = Lookup.pool(state, request.pool());
+        // A random base, as for a new volume, so that small volumes spread over the groups.
+        int base = control.env().random().nextInt(pool.striping().initial());
+        return JobKind.MovePool.to(volume.id(), pool.id(), base);
+    }
+
+    private static Optional<VolumeId> volume(ControlState state, ClusterSchemas.StartJob request) {
+        String name = request.volume();
+        if (name == null) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                state.volumeNamed(name)
+                        .map(VolumeRecord::id)
+                        .orElseThrow(() ->
+                                ControlException.notFound(
+                                        "there is no volume '" + name + "'",
+                                        "list the volumes with 'ashlar volume list'")));
+    }
+
+    public ClusterSchemas.Job change(String text, Command.ChangeJob.Wish wish) {
+        control.submit(new Command.ChangeJob(show(text).id(), wish, stamps.now()));
+        return show(control.newest(), text);
+    }
+}

@@ -1,0 +1,128 @@
+package io.ashlar.control.cluster;
+
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.common.NodeId;
+import io.ashlar.control.core.ChangeRequest;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.NodeRecord.AdminState;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Requests that cordon, drain, uncordon, replace, configure and remove nodes. */
+public final class NodeOperations {
+    /** Covers a change of voters, including an election. */
+    private static final int TAKE_OUT_SECONDS_MAX = 12;
+
+    private final ControlAccess control;
+    private final ClusterOperations cluster;
+    private final LocalNode local;
+    private final JobStamps stamps;
+
+    public NodeOperations(
+            ControlAccess control, ClusterOperations cluster, LocalNode local, JobStamps stamps) {
+        this.control = control;
+        this.cluster = cluster;
+        this.local = local;
+        this.stamps = stamps;
+    }
+
+    /** Sets a node's administrative state, and returns the node. */
+    public NodeSchemas.Node setState(String text, @Nullable String state) {
+        AdminState setState = adminState(state);
+        NodeRecord node = Lookup.node(control.current(), text);
+        control.submit(new Command.SetAdminState(node.id(), setState, stamps.now()));
+        return cluster.node(text);
+    }
+
+    private static AdminState adminState(@Nullable String state) {
+        for (AdminState known : AdminState.values()) {
+            if (known.name().equals(state)) {
+                return known;
+            }
+        }
+        throw ControlException.invalid(
+                "there is no state '" + state + "' of a node", "give ACTIVE, CORDONED or DRAINING");
+    }
+
+    /** Drains a node onto its successor, and returns the node. */
+    public NodeSchemas.Node replace(String text, NodeSchemas.ReplaceNode request) {
+        if (request.by() == null) {
+            throw ControlException.invalid("'by' is missing", "name the node that takes its place");
+        }
+        ControlState state = control.current();
+        NodeId successor = Lookup.node(state, Integer.toString(request.by())).id();
+        control.submit(
+                new Command.ReplaceNode(Lookup.node(state, text).id(), successor, stamps.now()));
+        return cluster.node(text);
+    }
+
+    /** Sets a node's weight or failure domain, and returns the node. */
+    public NodeSchemas.Node set(String text, NodeSchemas.NodeSettings settings) {
+        Integer weight = settings.weight();
+        if (weight == null && settings.failureDomain() == null) {
+            throw ControlException.invalid(
+                    "nothing is to be set", "give 'weight', 'failureDomain' or both");
+        }
+        NodeRecord node = Lookup.node(control.current(), text);
+        control.submit(
+                new Command.SetNode(
+                        node.id(),
+                        weight == null ? OptionalInt.empty() : OptionalInt.of(weight),
+                        Optional.ofNullable(settings.failureDomain())));
+        return cluster.node(text);
+    }
+
+    /**
+     * Removes an empty node. It must be stopped, or it would register again. It leaves the Raft
+     * configuration first; a voter's vote moves to another node.
+     */
+    public void remove(String text) {
+        ControlState state = control.current();
+        for (NodeId joined : state.access().nodeKeys().keySet()) {
+            if (text.equals(Integer.toString(joined.value()))
+                    && !state.nodes().containsKey(joined)) {
+                control.submit(new Command.RemoveNode(joined)); // it never started
+                return;
+            }
+        }
+        NodeId node = Lookup.node(state, text).id();
+        NodeSchemas.Node view = cluster.node(text);
+        if (view.replicas() + view.planned() + view.volumes() == 0) {
+            if (view.up()) {
+                throw ControlException.conflict(
+                        "in_use",
+                        "node " + text + " is empty, but it still runs and would register again",
+                        "stop its process, then remove it");
+            }
+            if (!ChangeRequest.isCurrentDryRun()) {
+                takeOut(node);
+            }
+        }
+        control.submit(new Command.RemoveNode(node));
+    }
+
+    private void takeOut(NodeId node) {
+        try {
+            local.takeOut(node).orTimeout(TAKE_OUT_SECONDS_MAX, TimeUnit.SECONDS).join();
+        } catch (CompletionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw ControlException.conflict(
+                    "in_use",
+                    "node "
+                            + node.value()
+                            + " cannot be taken out of the control plane: "
+                            + cause.getMessage(),
+                    "see that a majority of the voters and another node are up and active, or drain"
+                            + " it first; then remove it again");
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.ashlar.control.cluster;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.common.ByteSize;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.views.ClusterViews;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.ControlStateMachine;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.planning.Planner;
+import io.ashlar.metadata.state.Compression;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.Placement;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Requests about pools. */
+public final class PoolOperations {
+    private static final int GROUPS_DEFAULT = 64;
+    private static final int REPLICAS_DEFAULT = 3;
+
+    private final ControlAccess control;
+    private final Supplier<ClusterSchemas.Capacity> capacity;
+
+    public PoolOperations(ControlAccess control, Supplier<ClusterSchemas.Capacity> capacity) {
+        this.capacity = capacity;
+        this.control = control;
+    }
+
+    public List<VolumeSchemas.Pool> list() {
+        return views(control.current());
+    }
+
+    public VolumeSchemas.Pool show(String name) {
+        return named(control.current(), name);
+    }
+
+    /**
+     * Creates a pool and places its groups on the current nodes. With fewer failure domains than
+     * replicas, the missing replicas are added when more nodes join.
+     */
+    public VolumeSchemas.Pool create(VolumeSchemas.CreatePool request) {
+        String name = request.name();
+        if (name == null || name.isBlank()) {
+            throw ControlException.invalid("'name' is missing", "give the pool's name");
+        }
+        int groups = request.placementGroups() == null ? GROUPS_DEFAULT : request.placementGroups();
+        int replicas = request.replicas() == null ? REPLICAS_DEFAULT : request.replicas();
+        int inSyncMin =
+                request.inSyncMin() == null ? defaultMinimum(replicas) : request.inSyncMin();
+        if (groups < 1 || groups > Limits.GROUPS_PER_POOL_MAX) {
+            throw ControlException.invalid(
+                    groups + " placement groups",
+                    "give a power of two up to " + Limits.GROUPS_PER_POOL_MAX);
+        }
+        if (replicas < 1 || replicas > Limits.REPLICAS_MAX) {
+            throw ControlException.invalid(
+                    replicas + " replicas",
+                    "give 1 to " + Limits.REPLICAS_MAX + ", 2 or 3 usually");
+        }
+        Compression compression =
+                request.compression() == null
+                        ? Compression.NONE
+                        : compression(request.compression());
+        ControlState state = control.current();
+        List<Placement> placements;
+        try {
+            placements = Planner.place(groups, replicas, state.nodes().values());
+        } catch (IllegalArgumentException e) {
+            throw ControlException.invalid(
+                    "pool " + name + " cannot be placed: " + e.getMessage(),
+                    "uncordon a node, or add one with a data device");
+        }
+        control.submit(new Command.CreatePool(name, replicas, inSyncMin, compression, placements));
+        return named(control.current(), name);
+    }
+
+    /** Changes a pool's settings. */
+    public VolumeSchemas.Pool set(String name, VolumeSchemas.PoolSettings wanted) {
+        Optional<Compression> compression =
+                Optional.ofNullable(wanted.compression()).map(PoolOperations::compression);
+        if (wanted.equals(new VolumeSchemas.PoolSettings(null, null, null, null))) {
+            throw ControlException.invalid(
+                    "no setting is given",
+                    "give 'compression', 'replicas', 'inSyncMin' or 'placementGroups'");
+        }
+        ControlState state = control.current();
+        VolumeSchemas.Pool pool = named(state, name);
+        List<Command> commands = new ArrayList<>();
+        if (wanted.placementGroups() != null) {
+            commands.add(new Command.SplitPool(pool.id(), wanted.placementGroups()));
+        }
+        if (wanted.replicas() != null || wanted.inSyncMin() != null) {
+            int replicas = Objects.requireNonNullElse(wanted.replicas(), pool.replicas());
+            if (replicas > pool.replicas()) {
+                checkDomains(state, replicas);
+                checkSpace(capacity.get(), name, replicas);
+            }
+            commands.add(
+                    new Command.SetReplicas(
+                            pool.id(),
+                            replicas,
+                            Objects.requireNonNullElse(
+                                    wanted.inSyncMin(), defaultMinimum(replicas))));
+        }
+        compression.ifPresent(each -> commands.add(new Command.CompressPool(pool.id(), each)));
+        // A command that would be refused goes first, so that nothing is changed.
+        commands.stream()
+                .sorted(Comparator.comparing(command -> isApplicable(state, command)))
+                .forEach(control::submit);
+        return named(control.current(), name);
+    }
+
+    private static boolean isApplicable(ControlState state, Command command) {
+        return ControlStateMachine.apply(state, state.index(), command).outcome()
+                instanceof Outcome.Applied;
+    }
+
+    /** Copies that fill the disks would stop the writes of all pools. */
+    static void checkSpace(ClusterSchemas.Capacity capacity, String name, int replicas) {
+        for (ClusterSchemas.PoolCapacity pool : capacity.pools()) {
+            long needed = pool.usedBytes() / pool.replicas() * (replicas - pool.replicas());
+            long free = pool.leftBytes() * pool.replicas();
+            if (pool.name().equals(name) && needed > free) {
+                throw ControlException.conflict(
+                        "no_space",
+                        "the new replicas need "
+                                + ByteSize.format(needed)
+                                + ", and "
+                                + ByteSize.format(free)
+                                + " is free",
+                        "add disks or nodes first; 'ashlar capacity' shows what is left");
+            }
+        }
+    }
+
+    private static int defaultMinimum(int replicas) {
+        return Math.max(1, replicas - 1);
+    }
+
+    private static void checkDomains(ControlState state, int replicas) {
+        long domains =
+                state.nodes().values().stream()
+                        .filter(node -> !node.devices().isEmpty())
+                        .map(NodeRecord::failureDomain)
+                        .distinct()
+                        .count();
+        if (replicas > domains) {
+            throw ControlException.invalid(
+                    replicas + " replicas need as many failure domains, and there are " + domains,
+                    "add nodes first, or give fewer replicas");
+        }
+    }
+
+    /** Deletes an empty pool. */
+    public void delete(String name) {
+        control.submit(new Command.DeletePool(named(control.current(), name).id()));
+    }
+
+    private static Compression compression(String text) {
+        return Compression.named(text)
+                .orElseThrow(() ->
+                        ControlException.invalid(
+                                "there is no compression '" + text + "'", "give 'lz4' or 'none'"));
+    }
+
+    private static VolumeSchemas.Pool named(ControlState state, String name) {
+        for (VolumeSchemas.Pool pool : views(state)) {
+            if (pool.name().equals(name)) {
+                return pool;
+            }
+        }
+        throw ControlException.notFound(
+                "there is no pool '" + name + "'", "list the pools with 'ashlar pool list'");
+    }
+
+    private static List<VolumeSchemas.Pool> views(ControlState state) {
+        return new ClusterViews(state, Map.of(), Set.of()).pools();
+    }
+}

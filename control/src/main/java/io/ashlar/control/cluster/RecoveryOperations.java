@@ -1,0 +1,92 @@
+package io.ashlar.control.cluster;
+
+import io.ashlar.api.RecoverySchemas;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.core.Timestamps;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.recovery.RecoveryFiles;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Recovery;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+
+/** Requests about backups of the control state, and about volumes held by a recovery. */
+public final class RecoveryOperations {
+    private final ControlAccess control;
+    private final LocalNode local;
+
+    public RecoveryOperations(ControlAccess control, LocalNode local) {
+        this.control = control;
+        this.local = local;
+    }
+
+    /** Works without a leader, when it is needed most. */
+    public RecoverySchemas.Backup backup() {
+        boolean isCurrent = control.isInTouch();
+        ControlState state = isCurrent ? control.current() : control.newest();
+        if (!state.isFounded()) {
+            throw ControlException.outOfTouch(
+                    "this node has not loaded the control state yet",
+                    "start a majority of the voters, or copy a backup from 'control-state' on a data disk");
+        }
+        long now = control.env().millis();
+        byte[] file = RecoveryFiles.encode(new StateBackup(state, now, local.term()));
+        return new RecoverySchemas.Backup(
+                state.clusterId(),
+                state.index(),
+                Timestamps.of(now),
+                isCurrent,
+                Base64.getEncoder().encodeToString(file));
+    }
+
+    public RecoverySchemas.RecoveryStatus show() {
+        return view(control.current());
+    }
+
+    public RecoverySchemas.RecoveryStatus release(RecoverySchemas.ReleaseVolumes request) {
+        List<String> names = request.volumes() == null ? List.of() : request.volumes();
+        boolean all = Boolean.TRUE.equals(request.all());
+        if (all != names.isEmpty()) {
+            throw ControlException.invalid(
+                    "a release needs either 'volumes' or 'all'", "give one of them");
+        }
+        ControlState state = control.current();
+        List<VolumeRecord> volumes =
+                all
+                        ? state.recovery().heldVolumes(state)
+                        : names.stream().map(name -> Lookup.volume(state, name)).toList();
+        control.submit(new Command.ReleaseVolumes(volumes.stream().map(VolumeRecord::id).toList()));
+        return view(control.newest());
+    }
+
+    public RecoverySchemas.RecoveryStatus finish() {
+        control.submit(new Command.FinishRecovery());
+        return view(control.newest());
+    }
+
+    private static RecoverySchemas.RecoveryStatus view(ControlState state) {
+        Recovery recovery = state.recovery();
+        boolean isRecovered = recovery.generation() > 0;
+        return new RecoverySchemas.RecoveryStatus(
+                isRecovered ? Timestamps.of(recovery.generation()) : null,
+                isRecovered ? Timestamps.of(recovery.stateMillis()) : null,
+                recovery.isOpen(),
+                recovery.heldVolumes(state).stream()
+                        .map(volume ->
+                                new RecoverySchemas.HeldVolume(
+                                        volume.name(),
+                                        recovery.held().getOrDefault(volume.id(), Set.of()).stream()
+                                                .sorted()
+                                                .map(hold ->
+                                                        new RecoverySchemas.HoldReason(
+                                                                hold.name(), hold.text()))
+                                                .toList()))
+                        .toList());
+    }
+}

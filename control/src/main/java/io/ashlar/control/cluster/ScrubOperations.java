@@ -1,0 +1,42 @@
+package io.ashlar.control.cluster;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.common.NodeId;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.JobKind;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Reports scrub results. Each node scrubs the groups of which it is primary, so the status combines
+ * all nodes' reports. Scrubs are started as jobs.
+ */
+public final class ScrubOperations {
+
+    private final ControlAccess control;
+    private final ClusterOperations cluster;
+
+    public ScrubOperations(ControlAccess control, ClusterOperations cluster) {
+        this.control = control;
+        this.cluster = cluster;
+    }
+
+    public ClusterSchemas.ScrubState state() {
+        SortedMap<Integer, ClusterSchemas.NodeScrub> nodes = new TreeMap<>();
+        for (Map.Entry<NodeId, NodeSchemas.Local> answer :
+                cluster.answers(control.newestKnown()).entrySet()) {
+            ClusterSchemas.NodeScrub scrub = answer.getValue().scrub();
+            if (scrub != null) {
+                nodes.put(answer.getKey().value(), scrub);
+            }
+        }
+        ControlState state = control.newest();
+        boolean runs =
+                nodes.values().stream().anyMatch(n -> n.running() + n.waiting() > 0)
+                        || state.jobs().open().anyMatch(job -> job.kind() instanceof JobKind.Scrub);
+        return new ClusterSchemas.ScrubState(runs, state.placementGroups().size(), nodes);
+    }
+}

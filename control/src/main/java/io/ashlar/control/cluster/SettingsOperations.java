@@ -1,0 +1,81 @@
+package io.ashlar.control.cluster;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ClusterSettings;
+import io.ashlar.metadata.state.ControlState;
+import java.time.Duration;
+import java.util.Objects;
+
+/** Settings of the whole cluster. */
+public final class SettingsOperations {
+    private final ControlAccess control;
+
+    public SettingsOperations(ControlAccess control) {
+        this.control = control;
+    }
+
+    public ClusterSchemas.Settings show() {
+        return view(control.current());
+    }
+
+    /** Changes the settings that the request names. */
+    public ClusterSchemas.Settings change(ClusterSchemas.Settings request) {
+        ControlState state = control.current();
+        ClusterSettings present = state.settings();
+        Long away = request.awaySeconds();
+        if (away != null && (away < 0 || away > ClusterSettings.AWAY_MAX.toSeconds())) {
+            throw ControlException.invalid(
+                    "away of " + away + " s",
+                    "give at most " + ClusterSettings.AWAY_MAX.toSeconds() + " s");
+        }
+        Long trash = request.trashSeconds();
+        if (trash != null && (trash < 0 || trash > ClusterSettings.TRASH_MAX.toSeconds())) {
+            throw ControlException.invalid(
+                    "a trash of " + trash + " s",
+                    "give 0 to " + ClusterSettings.TRASH_MAX.toSeconds() + " s");
+        }
+        ClusterSettings wanted =
+                new ClusterSettings(
+                        away == null ? present.away() : Duration.ofSeconds(away),
+                        Objects.requireNonNullElse(
+                                request.movesPerNode(), present.movesPerNodeMax()),
+                        Objects.requireNonNullElse(request.rebalance(), present.rebalances()),
+                        Objects.requireNonNullElse(
+                                request.copyBytesPerSecondMin(), present.copyBytesPerSecondMin()),
+                        Objects.requireNonNullElse(
+                                request.copyBytesPerSecondMax(), present.copyBytesPerSecondMax()),
+                        Objects.requireNonNullElse(request.explicitAlua(), present.explicitAlua()),
+                        trash == null ? present.trash() : Duration.ofSeconds(trash));
+        String problem = wanted.problem();
+        if (problem != null) {
+            int semicolon = problem.lastIndexOf("; ");
+            throw ControlException.invalid(
+                    problem.substring(0, semicolon), problem.substring(semicolon + 2));
+        }
+        int voters = Objects.requireNonNullElse(request.voters(), state.administration().voters());
+        boolean setsVoters = voters != state.administration().voters();
+        if (setsVoters) {
+            control.submit(new Command.SetVoters(voters));
+        }
+        if (!setsVoters || !wanted.equals(present)) {
+            control.submit(new Command.ChangeSettings(present, wanted));
+        }
+        return view(control.newest());
+    }
+
+    private static ClusterSchemas.Settings view(ControlState state) {
+        ClusterSettings settings = state.settings();
+        return new ClusterSchemas.Settings(
+                settings.away().toSeconds(),
+                settings.movesPerNodeMax(),
+                settings.rebalances(),
+                settings.copyBytesPerSecondMin(),
+                settings.copyBytesPerSecondMax(),
+                settings.explicitAlua(),
+                settings.trash().toSeconds(),
+                state.administration().voters());
+    }
+}

@@ -1,0 +1,127 @@
+package io.ashlar.control.cluster;
+
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.NodeSchemas.StopObstacle;
+import io.ashlar.common.NodeId;
+import io.ashlar.control.checks.ClusterSurvey;
+import io.ashlar.control.checks.HealthCode;
+import io.ashlar.control.checks.Quorum;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.views.HealthRules;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Pool;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether nodes can be stopped together without losing the Raft majority or a placement
+ * group. The answer describes the present and reserves nothing. A node that does not answer counts
+ * as stopped.
+ */
+public final class StopCheckOperations {
+    private final ControlAccess control;
+    private final ClusterOperations cluster;
+
+    public StopCheckOperations(ControlAccess control, ClusterOperations cluster) {
+        this.control = control;
+        this.cluster = cluster;
+    }
+
+    /**
+     * @param list node ids, separated by commas
+     * @throws ControlException if this node cannot confirm that its view is current
+     */
+    public NodeSchemas.StopCheck check(@Nullable String list) {
+        if (list == null || !list.matches("[0-9,]+")) {
+            throw ControlException.invalid(
+                    "'nodes' is not a list of node ids", "write for example nodes=2,5");
+        }
+        ControlState state = control.current();
+        Set<Integer> stopped = new TreeSet<>();
+        for (String id : list.split(",", -1)) {
+            stopped.add(Lookup.node(state, id).id().value());
+        }
+        ClusterSurvey survey = cluster.survey(state);
+        HealthRules health = new HealthRules(state, survey.answers());
+        List<StopObstacle> obstacles = new ArrayList<>();
+        checkQuorum(Quorum.of(survey), stopped).ifPresent(obstacles::add);
+        for (Pool pool : state.pools().values()) {
+            checkPool(state, pool, health, stopped).ifPresent(obstacles::add);
+        }
+        return new NodeSchemas.StopCheck(obstacles.isEmpty(), List.copyOf(stopped), obstacles);
+    }
+
+    private static Optional<StopObstacle> checkQuorum(Quorum now, Set<Integer> stopped) {
+        Quorum after = now.without(stopped);
+        if (after.spare() >= 0) {
+            return Optional.empty();
+        }
+        List<Integer> missing = now.missing().stream().filter(id -> !stopped.contains(id)).toList();
+        String remedy =
+                missing.isEmpty()
+                        ? "stop fewer voters at a time, or drain them until other nodes have their"
+                                + " votes"
+                        : "wait until these nodes are up and vote again: " + text(missing);
+        return Optional.of(
+                new StopObstacle(
+                        HealthCode.NO_QUORUM.name(),
+                        "%s of the %s voters (%s) would be left, and Raft needs %s"
+                                .formatted(
+                                        after.working().size(),
+                                        now.voters().size(),
+                                        text(now.voters()),
+                                        now.majority()),
+                        remedy));
+    }
+
+    /** Groups without a replica on the stopped nodes are not affected, whatever their health. */
+    private static Optional<StopObstacle> checkPool(
+            ControlState state, Pool pool, HealthRules health, Set<Integer> stopped) {
+        int lost = 0;
+        Set<Integer> awaited = new TreeSet<>();
+        for (PgConfig group : state.placementGroups().values()) {
+            if (group.id().pool() != pool.id()
+                    || ids(group.members().keySet()).stream().noneMatch(stopped::contains)) {
+                continue;
+            }
+            Set<Integer> left = ids(health.fitMembers(group));
+            left.removeAll(stopped);
+            if (left.size() < pool.inSyncMin()) {
+                lost++;
+                ids(group.targets()).stream()
+                        .filter(id -> !left.contains(id) && !stopped.contains(id))
+                        .forEach(awaited::add);
+            }
+        }
+        if (lost == 0) {
+            return Optional.empty();
+        }
+        String remedy =
+                awaited.isEmpty()
+                        ? "stop fewer nodes at a time, or drain them first"
+                        : "wait until these nodes are up and have caught up: " + text(awaited);
+        return Optional.of(
+                new StopObstacle(
+                        HealthCode.GROUPS_UNAVAILABLE.name(),
+                        "pool %s: %s of %s placement groups would have fewer than %s replicas in sync"
+                                .formatted(pool.name(), lost, pool.pgCount(), pool.inSyncMin()),
+                        remedy));
+    }
+
+    private static Set<Integer> ids(Collection<NodeId> nodes) {
+        return nodes.stream().map(NodeId::value).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static String text(Collection<Integer> ids) {
+        return ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    }
+}

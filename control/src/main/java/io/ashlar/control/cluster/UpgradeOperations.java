@@ -1,0 +1,40 @@
+package io.ashlar.control.cluster;
+
+import io.ashlar.api.UpgradeSchemas;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.views.UpgradeViews;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Versions;
+
+/** Shows and finalizes a rolling upgrade. */
+public final class UpgradeOperations {
+    private final ControlAccess control;
+    private final ClusterOperations cluster;
+
+    public UpgradeOperations(ControlAccess control, ClusterOperations cluster) {
+        this.control = control;
+        this.cluster = cluster;
+    }
+
+    /** Works without a leader. */
+    public UpgradeSchemas.Upgrade show() {
+        ControlState state = control.newestKnown();
+        return new UpgradeSchemas.Upgrade(
+                UpgradeViews.phase(state),
+                UpgradeViews.formats(state),
+                state.versions().newestOfAny(),
+                UpgradeViews.lacking(state),
+                cluster.views(state).nodes().stream()
+                        .map(node ->
+                                new UpgradeSchemas.NodeBuild(node.id(), node.up(), node.build()))
+                        .toList());
+    }
+
+    /** Aims at the newest version of any node, so that a refusal names the nodes that lack it. */
+    public UpgradeSchemas.Finalized finalizeUpgrade() {
+        Versions before = control.current().versions();
+        control.submit(new Command.FinalizeUpgrade(before.newestOfAny()));
+        return new UpgradeSchemas.Finalized(before.active(), control.newest().versions().active());
+    }
+}

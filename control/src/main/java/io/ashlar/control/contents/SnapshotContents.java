@@ -1,0 +1,447 @@
+package io.ashlar.control.contents;
+
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.Crc32c;
+import io.ashlar.common.Payload;
+import io.ashlar.common.PgId;
+import io.ashlar.common.Shard;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.ChangeRequest;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.ChunkChanges;
+import io.ashlar.replication.ChunkPage;
+import io.ashlar.replication.PgReply;
+import io.ashlar.replication.PgRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the data of snapshots and their differences. Any node serves this from the placement
+ * groups, one page or piece per request, so the volume's size does not matter.
+ */
+public final class SnapshotContents {
+    /** Maximum data bytes per response. */
+    public static final int PIECE_BYTES_MAX = Sizes.PAYLOAD_BYTES_MAX;
+
+    public static final int EXTENTS_MAX = 10_000;
+    private static final int TIMEOUT_SECONDS = 30;
+
+    /** How long one request scans for data; below the client's timeout. */
+    private static final Duration SCAN_MAX = Duration.ofSeconds(10);
+
+    /** Runs callbacks on the calling thread; they only wake the waiting handler. */
+    private static final Shard ANY_THREAD =
+            new Shard() {
+                @Override
+                public boolean isCurrent() {
+                    return true;
+                }
+
+                @Override
+                public void execute(Runnable task) {
+                    task.run();
+                }
+
+                @Override
+                public Cancellable schedule(long delayNanos, Runnable task) {
+                    throw new UnsupportedOperationException("nothing is scheduled here");
+                }
+            };
+
+    /**
+     * A volume's contents at some time.
+     *
+     * @param layer the newest layer
+     * @param bytes the volume's size at that time
+     */
+    private record Found(VolumeRecord volume, long layer, long bytes) {
+        ChunkId chunk(long index) {
+            return new ChunkId(volume.id(), layer, index);
+        }
+    }
+
+    /**
+     * @param data empty if it is all zeros
+     * @param checksum the CRC-32C of the data, combined from the stored ones
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared or changed
+    public record Piece(byte[] data, int checksum) {}
+
+    private final ControlAccess control;
+    private final BlockGroups groups;
+    private final TransferThrottle throttle;
+
+    public SnapshotContents(ControlAccess control, BlockGroups groups, TransferThrottle throttle) {
+        this.control = control;
+        this.groups = groups;
+        this.throttle = throttle;
+    }
+
+    private static Found find(ControlState state, String volume, String name) {
+        VolumeRecord record = Lookup.withSnapshots(state, volume);
+        SnapshotRecord snapshot =
+                byId(state, record, name).orElseGet(() -> Lookup.snapshot(state, record, name));
+        return new Found(record, snapshot.layer(), snapshot.bytes());
+    }
+
+    /** Long exports name snapshots by id, because a name can be reused. */
+    private static Optional<SnapshotRecord> byId(
+            ControlState state, VolumeRecord volume, String id) {
+        return volume.layers().snapshots().values().stream()
+                .filter(each -> Lookup.snapshotId(state, volume, each).toString().equals(id))
+                .findFirst();
+    }
+
+    // ---- extents
+
+    /** One page of allocated extents, or of differences from another snapshot. */
+    public SnapshotSchemas.Extents extents(
+            String volume, String name, @Nullable String from, long offset, int limit) {
+        ControlState state = control.current();
+        Found found = find(state, volume, name);
+
+        Found base = from == null ? null : base(state, found.volume(), from);
+        return extents(state, found, base, Lookup.offset(offset, found.bytes()), limit);
+    }
+
+    /**
+     * Where a volume differs from one of its snapshots. No host may be writing to it.
+     *
+     * @param layer the snapshot's newest layer
+     * @param offset where to start
+     */
+    public SnapshotSchemas.Extents sinceBase(
+            ControlState state, VolumeRecord volume, long layer, long offset) {
+        Found now = new Found(volume, volume.layer(), volume.bytes());
+        return extents(state, now, new Found(volume, layer, volume.bytes()), offset, 1);
+    }
+
+    /**
+     * Whether two snapshots of a volume may differ at or after an offset.
+     *
+     * @param offset in bytes
+     */
+    public boolean mayDiffer(
+            ControlState state,
+            VolumeRecord volume,
+            SnapshotRecord newer,
+            SnapshotRecord older,
+            long offset) {
+        Found found = new Found(volume, newer.layer(), newer.bytes());
+        Found base = new Found(volume, older.layer(), older.bytes());
+        for (Long next = offset; next != null; ) {
+            SnapshotSchemas.Extents page = extents(state, found, base, next, 1);
+            if (!page.extents().isEmpty()) {
+                return true;
+            }
+            next = page.next();
+        }
+        return false;
+    }
+
+    /**
+     * The first non-zero data of a snapshot at or after an offset; null if there is none.
+     *
+     * @param offset in bytes
+     */
+    public @Nullable Long firstData(
+            ControlState state, VolumeRecord volume, SnapshotRecord snapshot, long offset) {
+        Found found = new Found(volume, snapshot.layer(), snapshot.bytes());
+        long end = control.env().nanos() + SCAN_MAX.toNanos();
+        for (Long next = offset; next != null; ) {
+            ChangeRequest.checkTimeOfCurrent();
+            SnapshotSchemas.Extents page = extents(state, found, null, next, EXTENTS_MAX);
+            for (SnapshotSchemas.Extent extent : page.extents()) {
+                long stop = extent.offset() + extent.length();
+                for (long at = extent.offset(); at < stop; at += PIECE_BYTES_MAX) {
+                    if (control.env().nanos() > end) {
+                        throw ControlException.conflict(
+                                "too_much",
+                                "there is too much data to scan beyond byte " + at,
+                                "discard it from a host ('fstrim', 'blkdiscard'), or use"
+                                        + " --discard-data");
+                    }
+                    int length = (int) Math.min(PIECE_BYTES_MAX, stop - at);
+                    if (read(state, found, at, length).data().length > 0) {
+                        return at;
+                    }
+                }
+            }
+            next = page.next();
+        }
+        return null;
+    }
+
+    /** A snapshot by its name, or of another volume as VOLUME@SNAPSHOT. */
+    private static Found base(ControlState state, VolumeRecord volume, String from) {
+        int at = from.indexOf('@');
+        Found base =
+                at < 0
+                        ? find(state, Lookup.reference(volume), from)
+                        : find(state, from.substring(0, at), from.substring(at + 1));
+        VolumeRecord other = base.volume();
+        boolean liesAlike =
+                other.pool() == volume.pool()
+                        && other.base() == volume.base()
+                        && other.chunkBytes() == volume.chunkBytes();
+        if (!liesAlike) {
+            throw ControlException.invalid(
+                    "volumes " + other.name() + " and " + volume.name() + " have nothing in common",
+                    "compare snapshots of one volume, or of a volume and its clones");
+        }
+        return base;
+    }
+
+    private SnapshotSchemas.Extents extents(
+            ControlState state, Found found, @Nullable Found base, long offset, int limit) {
+        Page page =
+                scan(
+                        state,
+                        found,
+                        offset,
+                        (pg, chunk, count) ->
+                                new PgRequest.ListChanges(
+                                        pg,
+                                        found.chunk(chunk),
+                                        count,
+                                        Optional.ofNullable(base).map(b -> b.chunk(chunk))));
+        int chunkBytes = found.volume().chunkBytes();
+        ExtentList extents = new ExtentList(offset, found.bytes(), limit);
+        page.chunks().forEach((index, chunk) -> extents.add(index * chunkBytes, chunkBytes, chunk));
+        return extents.page(page.end());
+    }
+
+    /** Allocated space in one page of a volume; chunks of the first layer count in full. */
+    public SnapshotSchemas.SpacePart usedSpace(String volume, long offset) {
+        ControlState state = control.current();
+        VolumeRecord record = Lookup.volume(state, volume);
+        Found now = new Found(record, record.layer(), record.bytes());
+        return space(
+                state,
+                now,
+                offset,
+                (pg, chunk, count) ->
+                        new PgRequest.ListChanges(pg, now.chunk(chunk), count, Optional.empty()));
+    }
+
+    /** Space that only this snapshot references, in one page of the volume. */
+    public SnapshotSchemas.SpacePart ownSpace(String volume, String name, long offset) {
+        ControlState state = control.current();
+        Found found = find(state, volume, name);
+        return space(
+                state,
+                found,
+                offset,
+                (pg, chunk, count) -> new PgRequest.ListOwn(pg, found.chunk(chunk), count));
+    }
+
+    private SnapshotSchemas.SpacePart space(
+            ControlState state, Found found, long offset, Query question) {
+        Page page = scan(state, found, Lookup.offset(offset, found.bytes()), question);
+        long blocks = 0;
+        for (ChunkChanges chunk : page.chunks().values()) {
+            blocks += chunk.data().cardinality();
+        }
+        return new SnapshotSchemas.SpacePart(
+                blocks * Sizes.BLOCK_BYTES, page.end() < found.bytes() ? page.end() : null);
+    }
+
+    private interface Query {
+        PgRequest about(PgId pg, long chunk, int count);
+    }
+
+    /**
+     * The groups' replies for a range of chunks.
+     *
+     * @param end the byte offset up to which they are complete
+     */
+    private record Page(SortedMap<Long, ChunkChanges> chunks, long end) {}
+
+    /**
+     * Asks all groups in parallel for their next allocated chunks. The page ends where the shortest
+     * reply ends.
+     */
+    private Page scan(ControlState state, Found found, long offset, Query question) {
+        VolumeRecord volume = found.volume();
+        int chunkBytes = volume.chunkBytes();
+        Pool pool = java.util.Objects.requireNonNull(state.pools().get(volume.pool()));
+        int groups = pool.pgCount();
+        long first = offset / chunkBytes;
+        long end = Math.ceilDiv(found.bytes(), chunkBytes);
+        List<CompletableFuture<PgReply>> asked = new ArrayList<>();
+        for (long chunk = first; chunk < Math.min(end, first + groups); chunk++) {
+            int count = ChunkPage.count(chunk, end, groups);
+            asked.add(ask(question.about(volume.placementGroup(chunk, pool), chunk, count)));
+        }
+        TreeMap<Long, ChunkChanges> chunks = new TreeMap<>();
+        for (CompletableFuture<PgReply> each : asked) {
+            ChunkPage page = ChunkPage.decode(done(await(each)).data());
+            page.chunks().forEach(chunk -> chunks.put(chunk.index(), chunk));
+            end = Math.min(end, page.next());
+        }
+        ControlState newest = control.newest();
+        if (newest.pools().getOrDefault(pool.id(), pool).pgCount() > groups) {
+            // A group that has been split has listed only the chunks that it has kept.
+            return scan(newest, found, offset, question);
+        }
+        return new Page(chunks.headMap(end), Math.min(end * chunkBytes, found.bytes()));
+    }
+
+    /** One page of a snapshot's allocated extents, or of its differences from an older one. */
+    public SnapshotSchemas.Extents extents(
+            VolumeId volume, SnapshotRecord snapshot, @Nullable SnapshotRecord base, long offset) {
+        ControlState state = control.newest();
+        return extents(
+                state,
+                found(state, volume, snapshot),
+                base == null ? null : found(state, volume, base),
+                offset,
+                EXTENTS_MAX);
+    }
+
+    private static Found found(ControlState state, VolumeId id, SnapshotRecord snapshot) {
+        VolumeRecord volume = state.volumes().get(id);
+        if (volume == null) {
+            throw ControlException.notFound(
+                    "the volume of snapshot " + snapshot.name() + " was deleted", "try again");
+        }
+        return new Found(volume, snapshot.layer(), snapshot.bytes());
+    }
+
+    // ---- data
+
+    /**
+     * Reads up to {@link #PIECE_BYTES_MAX}, yielding to host I/O, and verifies the stored
+     * checksums.
+     */
+    public byte[] read(VolumeId volume, SnapshotRecord snapshot, long offset, int length) {
+        ControlState state = control.newest();
+        Piece piece =
+                throttle.run(() -> read(state, found(state, volume, snapshot), offset, length));
+        if (piece.data().length == 0) {
+            return new byte[length];
+        }
+        if (Payload.of(piece.data()).crc32c(0, length) != piece.checksum()) {
+            throw ControlException.internal(
+                    "corrupt",
+                    "data of snapshot " + snapshot.name() + " does not match its checksum",
+                    "check this node's memory and network");
+        }
+        return piece.data();
+    }
+
+    /** A piece of a snapshot's data. */
+    public Piece data(String volume, String name, long offset, int length) {
+        ControlState near = control.newest();
+        boolean isKnown =
+                near.volumeNamed(volume).flatMap(record -> byId(near, record, name)).isPresent();
+        ControlState state = isKnown ? near : control.current();
+        Found found = find(state, volume, name);
+        long bytes = found.bytes();
+        Lookup.offset(offset, bytes);
+        if (offset % Sizes.BLOCK_BYTES != 0 || length % Sizes.BLOCK_BYTES != 0) {
+            throw ControlException.invalid(
+                    length + " bytes at " + offset, "give multiples of " + Sizes.BLOCK_BYTES);
+        }
+        int left = (int) Math.min(length, bytes - offset);
+        return throttle.run(() -> read(state, found, offset, left));
+    }
+
+    private Piece read(ControlState state, Found found, long offset, int length) {
+        VolumeRecord volume = found.volume();
+        Pool pool = java.util.Objects.requireNonNull(state.pools().get(volume.pool()));
+        List<CompletableFuture<PgReply>> asked = new ArrayList<>();
+        for (long at = offset; at < offset + length; ) {
+            long chunk = at / volume.chunkBytes();
+            int inChunk = (int) (at % volume.chunkBytes());
+            int part = (int) Math.min(volume.chunkBytes() - inChunk, offset + length - at);
+            PgId pg = volume.placementGroup(chunk, pool);
+            asked.add(ask(new PgRequest.ReadSnapshot(pg, found.chunk(chunk), inChunk, part)));
+            at += part;
+        }
+        byte[] piece = new byte[length];
+        int at = 0;
+        int checksum = 0;
+        boolean isZero = true;
+        for (CompletableFuture<PgReply> each : asked) {
+            PgReply.Done part = done(await(each));
+            for (int block : part.checksums()) {
+                // Combine the stored checksums, so that the check is end to end.
+                checksum = Crc32c.combine(checksum, block, Sizes.BLOCK_BYTES);
+            }
+            isZero = isZero && part.data().isZero();
+            part.data().copyTo(0, piece, at, part.data().length());
+            at += part.data().length();
+        }
+        return new Piece(isZero ? new byte[0] : piece, checksum);
+    }
+
+    // ---- placement group requests
+
+    private CompletableFuture<PgReply> ask(PgRequest request) {
+        var done = new CompletableFuture<PgReply>();
+        Shard.Cancellable asked = groups.submit(request, ANY_THREAD, done::complete);
+        return done.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        asked.cancel();
+                    }
+                });
+    }
+
+    private static PgReply await(CompletableFuture<PgReply> asked) {
+        try {
+            return asked.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw slow();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                throw slow();
+            }
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    private static PgReply.Done done(PgReply reply) {
+        return switch (reply) {
+            case PgReply.Done done -> done;
+            case PgReply.Refused refused ->
+                    throw ControlException.conflict(
+                            "stale",
+                            "the snapshot cannot be read: " + refused.reason(),
+                            "look whether it is still there with 'ashlar snapshot list'");
+            case PgReply.Unrecovered lost ->
+                    throw ControlException.internal(
+                            "lost",
+                            "a part of the snapshot is lost: " + lost.reason(),
+                            "'ashlar scrub status' lists the blocks; restore it from a backup");
+            default -> throw slow();
+        };
+    }
+
+    private static ControlException slow() {
+        return ControlException.unavailable(
+                "no_primary",
+                "a placement group does not answer",
+                "'ashlar status' shows which is unavailable, and why; try again");
+    }
+}

@@ -1,0 +1,65 @@
+package io.ashlar.control.contents;
+
+import io.ashlar.common.Clock;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Throttles exports and imports while host I/O is queued: transfers then run one at a time, and
+ * each is followed by a pause of its own duration. Thread-safe.
+ */
+public final class TransferThrottle {
+    /**
+     * After this wait a transfer runs concurrently with others, so that its client does not time
+     * out.
+     */
+    private static final long WAIT_SECONDS_MAX = 2;
+
+    private final Clock clock;
+    private final BooleanSupplier isHostIoQueued;
+    private final Semaphore turn = new Semaphore(1, true);
+
+    /**
+     * @param isHostIoQueued whether host I/O is queued now
+     */
+    public TransferThrottle(BooleanSupplier isHostIoQueued, Clock clock) {
+        this.clock = clock;
+        this.isHostIoQueued = isHostIoQueued;
+    }
+
+    /** Runs one transfer, with throttling if needed. */
+    public <T> T run(Supplier<T> piece) {
+        boolean isAlone = isHostIoQueued.getAsBoolean() && awaitTurn();
+        try {
+            long begun = clock.nanos();
+            T copied = piece.get();
+            if (isHostIoQueued.getAsBoolean()) {
+                sleep(clock.nanos() - begun);
+            }
+            return copied;
+        } finally {
+            if (isAlone) {
+                turn.release();
+            }
+        }
+    }
+
+    private boolean awaitTurn() {
+        try {
+            return turn.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private static void sleep(long nanos) {
+        try {
+            TimeUnit.NANOSECONDS.sleep(nanos);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the transfer is complete anyway
+        }
+    }
+}

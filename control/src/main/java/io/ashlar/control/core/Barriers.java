@@ -1,0 +1,48 @@
+package io.ashlar.control.core;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** Runs the commands that need a barrier: the volumes' owners drain and hold their I/O. */
+public record Barriers(ControlAccess control, LocalNode local) {
+    /** Changes the volumes' layers while their owners hold I/O; returns the resulting state. */
+    public ControlState change(
+            List<VolumeRecord> of, Function<SortedMap<VolumeId, Long>, Command> command) {
+        SortedMap<VolumeId, Long> accessEpochs = new TreeMap<>();
+        of.forEach(volume -> accessEpochs.put(volume.id(), volume.accessEpoch()));
+        if (ChangeRequest.isCurrentDryRun()) {
+            control.submit(command.apply(accessEpochs));
+            return control.newest();
+        }
+        control.checkLimits(command.apply(accessEpochs));
+        List<VolumeId> ids = of.stream().map(VolumeRecord::id).toList();
+        return after(
+                control.submitted((asked, done) ->
+                        local.snapshots()
+                                .change(ids, command.andThen(asked), Runnable::run, done)));
+    }
+
+    /**
+     * Like {@link #change}, but not as a step of the request: it is not audited, and a retry
+     * repeats it.
+     */
+    public ControlState changeUnaudited(
+            VolumeRecord volume, Function<SortedMap<VolumeId, Long>, Command> command) {
+        return after(
+                control.submittedPlain(done ->
+                        local.snapshots()
+                                .change(List.of(volume.id()), command, Runnable::run, done)));
+    }
+
+    private ControlState after(Outcome.Applied applied) {
+        ControlState state = control.newest();
+        return state.index() >= applied.index() ? state : control.current();
+    }
+}

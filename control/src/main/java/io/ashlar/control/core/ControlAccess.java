@@ -1,0 +1,238 @@
+package io.ashlar.control.core;
+
+import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.ControlStateMachine;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.command.Shares;
+import io.ashlar.metadata.state.ControlState;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** Blocking access to the control state, for operations. */
+public final class ControlAccess {
+    private static final int TIMEOUT_SECONDS = 30;
+
+    /** How long a status request waits for a leader before it uses the local view. */
+    private static final int STATUS_WAIT_SECONDS = 1;
+
+    private static final ScopedValue<Boolean> WITHOUT_BARRIERS = ScopedValue.newInstance();
+
+    private static final ScopedValue<Boolean> KEEPS_MAPPINGS = ScopedValue.newInstance();
+
+    private final MetadataClient client;
+    private final Environment environment;
+
+    public ControlAccess(MetadataClient client, Environment environment) {
+        this.client = client;
+        this.environment = environment;
+    }
+
+    public Environment env() {
+        return environment;
+    }
+
+    /** Runs a read in which {@link #current} returns the local view, even without a leader. */
+    public static <T> T withoutBarriers(Supplier<T> read) {
+        return ScopedValue.where(WITHOUT_BARRIERS, true).call(read::get);
+    }
+
+    /** Runs a change whose commands are refused if they would remove a mapping. */
+    public static void keepingMappings(boolean isWanted, Runnable change) {
+        ScopedValue.where(KEEPS_MAPPINGS, isWanted).run(change);
+    }
+
+    /** The local view, which may be stale, as the caller's project sees it. */
+    public ControlState newest() {
+        return ProjectContext.visible(unfiltered());
+    }
+
+    /**
+     * Like {@link #newest}, but with all projects. None of it may reach a project's token
+     * unfiltered.
+     */
+    public ControlState unfiltered() {
+        ControlState real = client.state();
+        return ChangeRequest.current().map(change -> change.visibleState(real)).orElse(real);
+    }
+
+    public boolean isInTouch() {
+        return client.isInTouch();
+    }
+
+    public boolean isLeader() {
+        return client.isLeader();
+    }
+
+    /** A linearizable read: the view includes every change acknowledged before this call. */
+    public ControlState current() {
+        if (WITHOUT_BARRIERS.isBound()) {
+            return newest();
+        }
+        var done = new CompletableFuture<Long>();
+        client.readBarrier(Runnable::run, done::complete);
+        if (await(done, -1L) < 0) {
+            throw outOfTouch();
+        }
+        return newest();
+    }
+
+    /**
+     * Like {@link #current}, but falls back to the local view if no leader replies soon. For
+     * requests that must always be answered. A node that has just started may then show a very old
+     * state.
+     */
+    public ControlState newestKnown() {
+        var done = new CompletableFuture<Long>();
+        client.readBarrier(Runnable::run, done::complete);
+        await(done.completeOnTimeout(-1L, STATUS_WAIT_SECONDS, TimeUnit.SECONDS), -1L);
+        return newest();
+    }
+
+    /**
+     * Submits a command as a step of the current request, if any. Throws an {@link
+     * ControlException} unless it was applied.
+     */
+    public Outcome.Applied submit(Command command) {
+        Optional<ChangeRequest> change = ChangeRequest.current();
+        change.ifPresent(request -> request.authorize(client.state(), command));
+        if (change.isPresent() && change.get().isDryRun()) {
+            checkLimits(command);
+            return applied(change.get().applyDryRun(client.state(), conditions().apply(command)));
+        }
+        change.ifPresent(ChangeRequest::checkTime);
+        checkLimits(command);
+        Command confined = conditions().apply(command);
+        Outcome.Applied applied = send(change.map(c -> c.with(confined)).orElse(confined));
+        change.ifPresent(ChangeRequest::onStep);
+        return applied;
+    }
+
+    /** Throws the {@link ControlException} that {@link #submit} would, and changes nothing. */
+    public void check(Command command) {
+        checkLimits(command);
+        ControlState state = unfiltered();
+        applied(
+                ControlStateMachine.apply(state, state.index() + 1, conditions().apply(command))
+                        .outcome());
+    }
+
+    /**
+     * Refuses a command that would exceed a limit which the state machine checks only from format
+     * version 3 on. {@link #submit} calls it.
+     */
+    public void checkLimits(Command command) {
+        Command confined = conditions().apply(command);
+        Command step =
+                ChangeRequest.current()
+                        .filter(change -> !change.isDryRun())
+                        .map(change -> change.with(confined))
+                        .orElse(confined);
+        Shares.refusalBeforeFinalize(unfiltered(), step)
+                .ifPresent(rejected -> {
+                    throw ControlException.of(rejected);
+                });
+    }
+
+    /** Like {@link #submit}, but not as a step of the current request. */
+    public Outcome.Applied submitPlain(Command command) {
+        return send(
+                command instanceof Command.ConcludeRequest ? command : conditions().apply(command));
+    }
+
+    /**
+     * Wraps commands in the conditions of the current thread. The result can be used on any thread.
+     */
+    private static UnaryOperator<Command> conditions() {
+        String project = ProjectContext.project();
+        boolean keepsMappings = KEEPS_MAPPINGS.orElse(false);
+        return command -> {
+            Command kept = keepsMappings ? new Command.KeepMappings(command) : command;
+            return project.isEmpty() ? kept : new Command.InProject(project, kept);
+        };
+    }
+
+    private Outcome.Applied send(Command command) {
+        var done = new CompletableFuture<Outcome>();
+        client.submit(command, Runnable::run, done::complete);
+        return applied(outcome(done));
+    }
+
+    /**
+     * Lets another component submit a step of the current request. Throws an {@link
+     * ControlException} unless it was applied.
+     *
+     * @param start starts the operation, given a function that tags the command and a callback for
+     *     the outcome
+     */
+    public Outcome.Applied submitted(BiConsumer<UnaryOperator<Command>, Consumer<Outcome>> start) {
+        Optional<ChangeRequest> change = ChangeRequest.current();
+        change.ifPresent(ChangeRequest::checkTime);
+        var done = new CompletableFuture<Outcome>();
+        UnaryOperator<Command> conditions = conditions();
+        start.accept(
+                command -> {
+                    Command confined = conditions.apply(command);
+                    return change.map(asked -> asked.with(confined)).orElse(confined);
+                },
+                done::complete);
+        Outcome.Applied applied = applied(outcome(done));
+        change.ifPresent(ChangeRequest::onStep);
+        return applied;
+    }
+
+    /** Like the method above, but not as a step of the current request. */
+    public Outcome.Applied submittedPlain(Consumer<Consumer<Outcome>> start) {
+        var done = new CompletableFuture<Outcome>();
+        start.accept(done::complete);
+        return applied(outcome(done));
+    }
+
+    /** Waits for the outcome. After a timeout the command may still be applied. */
+    private static Outcome outcome(CompletableFuture<Outcome> future) {
+        Outcome outcome = await(future, new Outcome.Unknown("it is still in progress"));
+        if (outcome instanceof Outcome.Unknown) {
+            ChangeRequest.current().ifPresent(ChangeRequest::onUnknownOutcome);
+        }
+        return outcome;
+    }
+
+    private static Outcome.Applied applied(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Applied applied -> applied;
+            case Outcome.Rejected rejected -> throw ControlException.of(rejected);
+            case Outcome.Unknown unknown ->
+                    throw ControlException.unknownOutcome(
+                            "the change may or may not have been made: " + unknown.message(),
+                            "check before you retry; 'ashlar status' lists the nodes that are"
+                                    + " down");
+        };
+    }
+
+    /** Returns {@code otherwise} after a timeout or an interrupt. */
+    private static <T> T await(CompletableFuture<T> future, T otherwise) {
+        try {
+            return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return otherwise;
+        } catch (TimeoutException e) {
+            return otherwise;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    private static ControlException outOfTouch() {
+        return ControlException.outOfTouch(
+                "this node has no contact with a leader",
+                "start the nodes that are down ('ashlar status' names them), or ask another node");
+    }
+}

@@ -1,0 +1,15 @@
+package io.ashlar.control.core;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.common.DeviceId;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * A device of this node.
+ *
+ * @param device empty if it has failed
+ * @param failure the reason, if it has failed
+ */
+public record LocalDevice(
+        DeviceId id, Path directory, Optional<ChunkDevice> device, Optional<String> failure) {}

@@ -1,0 +1,133 @@
+package io.ashlar.control.core;
+
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the objects that requests refer to, and throws if they do not exist. */
+public final class Lookup {
+    /** Precedes a volume's identity or a snapshot's id, in place of a name. */
+    public static final String ID = "id:";
+
+    private static final Pattern ID_REFERENCE =
+            Pattern.compile(ID + "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})");
+
+    private Lookup() {}
+
+    /** Returns the UUID in {@code id:UUID}; empty for a name. */
+    public static Optional<UUID> idIn(String reference) {
+        Matcher matcher = ID_REFERENCE.matcher(reference);
+        return matcher.matches()
+                ? Optional.of(UUID.fromString(matcher.group(1)))
+                : Optional.empty();
+    }
+
+    public static Optional<VolumeRecord> identified(ControlState state, String reference) {
+        Optional<VolumeRecord> found =
+                idIn(reference)
+                        .flatMap(id ->
+                                state.volumes().values().stream()
+                                        .filter(v -> v.identity().equals(id))
+                                        .findFirst());
+        found.ifPresent(volume -> ChangeRequest.auditName(reference, volume.name()));
+        return found;
+    }
+
+    /** How requests refer to a volume: a deleted one has no name. */
+    public static String reference(VolumeRecord volume) {
+        return volume.isDeleted() ? ID + volume.identity() : volume.name();
+    }
+
+    /** Like {@link #volume}, but also finds a deleted volume that is kept for its snapshots. */
+    public static VolumeRecord withSnapshots(ControlState state, String name) {
+        return identified(state, name)
+                .filter(VolumeRecord::isDeleted)
+                .orElseGet(() -> volume(state, name));
+    }
+
+    /** Finds a volume that is in use, by its name or as {@code id:IDENTITY}. */
+    public static VolumeRecord volume(ControlState state, String name) {
+        return identified(state, name)
+                .filter(volume -> !volume.isTrashed())
+                .or(() -> state.volumeNamed(name))
+                .orElseThrow(() ->
+                        ControlException.notFound(
+                                "there is no volume '" + name + "'",
+                                "list the volumes with 'ashlar volume list'"));
+    }
+
+    public static Pool pool(ControlState state, String name) {
+        return state.poolNamed(name)
+                .orElseThrow(() ->
+                        state.pools().isEmpty()
+                                ? ControlException.unavailable(
+                                        "not_founded",
+                                        "the cluster has no pool yet",
+                                        "wait until all voters have started")
+                                : ControlException.notFound(
+                                        "there is no pool '" + name + "'",
+                                        "list the pools with 'ashlar pool list'"));
+    }
+
+    /**
+     * Stable and unique, because volume ids and layers are never reused. An imported snapshot keeps
+     * its original id.
+     */
+    public static UUID snapshotId(
+            ControlState state, VolumeRecord volume, SnapshotRecord snapshot) {
+        Optional<UUID> origin = state.imports().origin(volume.id(), snapshot.layer());
+        if (origin.isPresent()) {
+            return origin.get();
+        }
+        String place = state.clusterId() + "/" + volume.id() + "/" + snapshot.layer();
+        return UUID.nameUUIDFromBytes(place.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Finds a snapshot by its name, or as {@code id:ID}. */
+    public static SnapshotRecord snapshot(ControlState state, VolumeRecord volume, String name) {
+        SnapshotRecord snapshot =
+                idIn(name)
+                        .flatMap(id ->
+                                volume.layers().snapshots().values().stream()
+                                        .filter(each -> snapshotId(state, volume, each).equals(id))
+                                        .findFirst())
+                        .orElseGet(() -> snapshot(volume, name));
+        ChangeRequest.auditName(name, snapshot.name());
+        return snapshot;
+    }
+
+    public static SnapshotRecord snapshot(VolumeRecord volume, String name) {
+        return volume.layers()
+                .snapshotNamed(name)
+                .orElseThrow(() ->
+                        ControlException.notFound(
+                                "volume " + volume.name() + " has no snapshot '" + name + "'",
+                                "list them with 'ashlar snapshot list " + volume.name() + "'"));
+    }
+
+    public static NodeRecord node(ControlState state, String text) {
+        for (NodeRecord node : state.nodes().values()) {
+            if (text.equals(Integer.toString(node.id().value()))) {
+                return node;
+            }
+        }
+        throw ControlException.notFound(
+                "there is no node '" + text + "'", "list the nodes with 'ashlar node list'");
+    }
+
+    /** Refuses a byte offset that is not below {@code end}, unless both are 0. */
+    public static long offset(long offset, long end) {
+        if (offset < 0 || offset >= Math.max(end, 1)) {
+            throw ControlException.invalid(
+                    "'offset' is '" + offset + "'", "give a number of bytes below " + end);
+        }
+        return offset;
+    }
+}

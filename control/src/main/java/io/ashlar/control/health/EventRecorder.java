@@ -1,0 +1,128 @@
+package io.ashlar.control.health;
+
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ClusterEvent;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.EventLog;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.cluster.ClusterOperations;
+import io.ashlar.control.checks.ClusterSurvey;
+import io.ashlar.control.checks.HealthChecks;
+import io.ashlar.control.checks.Severity;
+import io.ashlar.control.checks.Subjects;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** On the Raft leader, runs the health checks and records each change in the {@link EventLog}. */
+public final class EventRecorder {
+    private static final Logger LOG = LoggerFactory.getLogger(EventRecorder.class);
+    private static final Duration PERIOD = Duration.ofSeconds(10);
+    private static final int FORMAT_VERSION = 2;
+
+    /** So that a condition of every volume leaves room for a lost node. */
+    private static final int OPEN_PER_CODE_MAX = 24;
+
+    private final ControlAccess control;
+    private final ClusterOperations cluster;
+
+    public EventRecorder(ControlAccess control, ClusterOperations cluster) {
+        this.control = control;
+        this.cluster = cluster;
+    }
+
+    public AutoCloseable start() {
+        return Thread.ofVirtual().name("events").start(this::run)::interrupt;
+    }
+
+    private void run() {
+        while (true) {
+            try {
+                Thread.sleep(PERIOD);
+                if (control.isLeader()) {
+                    record();
+                }
+            } catch (InterruptedException _) {
+                return;
+            } catch (ControlException e) {
+                LOG.debug("events were not recorded: {}", e.getMessage());
+            } catch (RuntimeException e) {
+                LOG.warn("events were not recorded", e);
+            }
+        }
+    }
+
+    /** Submits a command only if a condition has begun or ended. */
+    public void record() {
+        ControlState state = control.newest();
+        if (!state.isFounded() || state.versions().active() < FORMAT_VERSION) {
+            return;
+        }
+        ClusterSurvey survey = cluster.survey(state);
+        // An interrupted survey lacks answers.
+        if (!survey.isInTouch() || Thread.currentThread().isInterrupted()) {
+            return;
+        }
+        EventLog log = state.administration().eventLog();
+        List<ClusterEvent> present = present(survey, log);
+        if (!log.withPresent(present, survey.nowMillis()).equals(log)) {
+            control.submitPlain(new Command.NoteConditions(present, survey.nowMillis()));
+        }
+    }
+
+    /** Open events come first, so that the limits never end one. */
+    private static List<ClusterEvent> present(ClusterSurvey survey, EventLog log) {
+        Map<String, ClusterEvent> reported = new LinkedHashMap<>();
+        HealthChecks.report(survey).conditions().stream()
+                .filter(condition -> !condition.severity().equals(Severity.INFO.name()))
+                .map(condition -> event(condition, survey.nowMillis()))
+                .forEach(event -> reported.putIfAbsent(event.key(), event));
+        Set<String> unknown = silentSubjects(survey);
+        Map<String, ClusterEvent> present = new LinkedHashMap<>();
+        log.open().stream()
+                .filter(event ->
+                        reported.containsKey(event.key()) || unknown.contains(event.subject()))
+                .forEach(event -> present.put(event.key(), event));
+        reported.forEach(present::putIfAbsent);
+        Map<String, Integer> counts = new HashMap<>();
+        return present.values().stream()
+                .filter(event -> counts.merge(event.code(), 1, Integer::sum) <= OPEN_PER_CODE_MAX)
+                .limit(Limits.OPEN_EVENTS_MAX)
+                .toList();
+    }
+
+    /** A failed disk is not repaired because its node has stopped reporting it. */
+    private static Set<String> silentSubjects(ClusterSurvey survey) {
+        Set<String> subjects = new HashSet<>();
+        for (NodeRecord node : survey.state().nodes().values()) {
+            if (!survey.answers().containsKey(node.id())) {
+                subjects.add(Subjects.node(node.id().value()));
+                node.deviceBytes()
+                        .keySet()
+                        .forEach(device -> subjects.add("device/" + device.value()));
+            }
+        }
+        return subjects;
+    }
+
+    private static ClusterEvent event(Condition condition, long millis) {
+        String message = condition.message();
+        return new ClusterEvent(
+                condition.code(),
+                condition.subject(),
+                condition.severity().equals(Severity.CRITICAL.name()),
+                message.substring(0, Math.min(message.length(), Limits.EVENT_TEXT_MAX)),
+                millis,
+                0);
+    }
+}

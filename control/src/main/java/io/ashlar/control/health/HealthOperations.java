@@ -1,0 +1,114 @@
+package io.ashlar.control.health;
+
+import io.ashlar.api.HealthSchemas;
+import io.ashlar.control.checks.HealthChecks;
+import io.ashlar.control.checks.HealthCode;
+import io.ashlar.control.checks.Severity;
+import io.ashlar.control.checks.Subjects;
+import io.ashlar.control.cluster.ClusterOperations;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.ProjectContext;
+import io.ashlar.control.core.Timestamps;
+import io.ashlar.control.views.ProjectViews;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ClusterEvent;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HealthMute;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Health conditions, their history and mutes, and metrics. Reads work without a leader. */
+public final class HealthOperations {
+    private static final Duration MUTE_MAX = Duration.ofDays(365);
+
+    private final ControlAccess control;
+    private final ClusterOperations cluster;
+    private final LocalNode local;
+
+    public HealthOperations(ControlAccess control, ClusterOperations cluster, LocalNode local) {
+        this.control = control;
+        this.cluster = cluster;
+        this.local = local;
+    }
+
+    public HealthSchemas.HealthReport report() {
+        return HealthChecks.report(cluster.survey(control.newestKnown()));
+    }
+
+    public List<HealthSchemas.ClusterEvent> events() {
+        return control.newestKnown().administration().eventLog().events().stream()
+                .map(HealthOperations::view)
+                .toList();
+    }
+
+    private static HealthSchemas.ClusterEvent view(ClusterEvent event) {
+        return new HealthSchemas.ClusterEvent(
+                event.code(),
+                (event.isCritical() ? Severity.CRITICAL : Severity.WARNING).name(),
+                event.subject(),
+                event.message(),
+                Timestamps.of(event.beganMillis()),
+                event.isOpen() ? null : Timestamps.of(event.endedMillis()));
+    }
+
+    /** Scrapes are frequent, so they do not ask the leader whether the view is current. */
+    public String metrics() {
+        ControlState state = control.newest();
+        return (ProjectContext.project().isEmpty()
+                        ? local.metrics()
+                                + ClusterMetrics.of(cluster.survey(state))
+                                + BackupMetrics.of(state)
+                                + MirrorMetrics.of(state.mirrors(), control.env().millis())
+                        : VolumeMetrics.of(state.volumes(), local.moves().statistics()))
+                + ProjectMetrics.of(ProjectViews.visible(control.unfiltered()));
+    }
+
+    public HealthSchemas.Mute mute(String code, HealthSchemas.SetMute request) {
+        Long seconds = request.seconds();
+        if (seconds == null || seconds < 1 || seconds > MUTE_MAX.toSeconds()) {
+            throw ControlException.invalid(
+                    "a mute needs a duration from 1 s to " + MUTE_MAX.toDays() + " days",
+                    "give one; mute the condition again if it lasts longer");
+        }
+        long now = control.env().millis();
+        var mute = new HealthMute(known(code), subject(request.subject()), now + seconds * 1000);
+        control.submit(new Command.MuteHealth(mute, now));
+        return HealthChecks.view(mute);
+    }
+
+    public void unmute(String code, @Nullable String subject) {
+        var mute = new HealthMute(known(code), subject(subject), 0);
+        control.submit(new Command.MuteHealth(mute, control.env().millis()));
+    }
+
+    private static String known(String code) {
+        try {
+            return HealthCode.valueOf(code.toUpperCase(Locale.ROOT).replace('-', '_')).name();
+        } catch (IllegalArgumentException _) {
+            throw ControlException.notFound(
+                    "there is no health code '" + code + "'",
+                    Arrays.stream(HealthCode.values())
+                            .map(HealthCode::name)
+                            .sorted()
+                            .collect(Collectors.joining(", ", "the codes are ", "")));
+        }
+    }
+
+    private static String subject(@Nullable String subject) {
+        if (subject == null || subject.isEmpty()) {
+            return "";
+        }
+        if (!Subjects.isValid(subject)) {
+            throw ControlException.invalid(
+                    "'" + subject + "' is not a subject",
+                    "write it as 'ashlar health' does, for example node/2 or volume/db");
+        }
+        return subject;
+    }
+}

@@ -1,0 +1,81 @@
+package io.ashlar.control.hosts;
+
+import io.ashlar.api.HostSchemas;
+import io.ashlar.common.InitiatorName;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.core.ProjectContext;
+import io.ashlar.control.views.ClusterViews;
+import io.ashlar.control.volumes.Unmapping;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HostGroup;
+import io.ashlar.metadata.state.MappingTarget;
+import java.util.List;
+
+/** Requests about host groups, their members and their mappings. */
+public final class HostGroupOperations {
+    private final ControlAccess control;
+    private final Unmapping unmapping;
+    private final Mapper mapper;
+
+    public HostGroupOperations(ControlAccess control, Unmapping unmapping, Mapper mapper) {
+        this.control = control;
+        this.unmapping = unmapping;
+        this.mapper = mapper;
+    }
+
+    public List<HostSchemas.HostGroup> list() {
+        return ClusterViews.plain(control.current()).hostGroups();
+    }
+
+    public HostSchemas.HostGroup show(String name) {
+        ControlState state = control.current();
+        HostGroup group = state.hostGroups().get(name);
+        if (group == null) {
+            throw ControlException.notFound(
+                    "there is no host group '" + name + "'",
+                    "create it with 'ashlar host-group create'");
+        }
+        return ClusterViews.plain(state).hostGroup(group);
+    }
+
+    public HostSchemas.HostGroup create(HostSchemas.CreateHostGroup request) {
+        String name = request.name();
+        if (name == null || name.isBlank()) {
+            throw ControlException.invalid("'name' is missing", "give the host group a name");
+        }
+        control.submit(new Command.CreateHostGroup(name));
+        return show(name);
+    }
+
+    public void delete(String name) {
+        control.submit(new Command.DeleteHostGroup(name));
+    }
+
+    public HostSchemas.HostGroup add(String name, String host) {
+        control.submit(new Command.JoinHostGroup(name, InitiatorName.parse(host)));
+        return show(name);
+    }
+
+    public void remove(String name, String host) {
+        unmapping.submit(
+                new Command.LeaveHostGroup(name, InitiatorName.parse(host)),
+                _ -> {
+                    HostGroup group =
+                            control.unfiltered().hostGroups().get(ProjectContext.qualified(name));
+                    return group == null ? List.of() : group.volumes().values();
+                });
+    }
+
+    public HostSchemas.GroupMapping map(String name, String volume, HostSchemas.MapVolume request) {
+        return mapper.map(MappingTarget.group(name), volume, request);
+    }
+
+    public void unmap(String name, String volume) {
+        VolumeId id = Lookup.volume(control.current(), volume).id();
+        unmapping.submit(new Command.UnmapVolumeFromGroup(name, id), id);
+    }
+}

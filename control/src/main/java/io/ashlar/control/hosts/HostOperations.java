@@ -1,0 +1,134 @@
+package io.ashlar.control.hosts;
+
+import io.ashlar.api.HostSchemas;
+import io.ashlar.common.InitiatorName;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.views.ClusterViews;
+import io.ashlar.control.volumes.Unmapping;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingTarget;
+import java.util.List;
+import java.util.TreeSet;
+
+/** Requests about hosts and their mappings. */
+public final class HostOperations {
+    private final ControlAccess control;
+    private final Unmapping unmapping;
+    private final Mapper mapper;
+
+    public HostOperations(ControlAccess control, Unmapping unmapping, Mapper mapper) {
+        this.control = control;
+        this.unmapping = unmapping;
+        this.mapper = mapper;
+    }
+
+    public List<HostSchemas.Host> list() {
+        return ClusterViews.plain(control.current()).hosts();
+    }
+
+    public HostSchemas.Host show(String host) {
+        String name = InitiatorName.parse(host);
+        ControlState state = control.current();
+        if (!state.hosts().containsKey(name)) {
+            throw ControlException.notFound(
+                    "there is no host '" + name + "'", "create it with 'ashlar host create'");
+        }
+        return ClusterViews.plain(state).host(name);
+    }
+
+    public HostSchemas.Host create(HostSchemas.CreateHost request) {
+        if (request.name() == null || request.name().isBlank()) {
+            throw ControlException.invalid("'name' is missing", "give the host's initiator name");
+        }
+        String name = InitiatorName.parse(request.name());
+        if (!InitiatorName.isIscsiName(name) && !InitiatorName.isNqn(name)) {
+            throw ControlException.invalid(
+                    "'" + request.name() + "' is not an initiator name",
+                    "give the one that the host itself shows, such as"
+                            + " iqn.1993-08.org.debian:01:abc; Linux has it in"
+                            + " /etc/iscsi/initiatorname.iscsi, and for NVMe in"
+                            + " /etc/nvme/hostnqn");
+        }
+        control.submit(new Command.CreateHost(name));
+        return show(name);
+    }
+
+    public HostSchemas.Host addNqn(String host, String nqn, boolean force) {
+        String name = InitiatorName.parse(host);
+        if (!InitiatorName.isNqn(nqn)) {
+            throw ControlException.invalid(
+                    "'" + nqn + "' is not an NQN",
+                    "copy what the host has in /etc/nvme/hostnqn, such as nqn.2014-08.org.nvmexpress:uuid:...");
+        }
+        new Lockouts(control).checkNewNqn(name, nqn, force);
+        control.submit(new Command.SetNqn(name, nqn, true));
+        return show(name);
+    }
+
+    public HostSchemas.Host removeNqn(String host, String nqn) {
+        String name = InitiatorName.parse(host);
+        unmapping.submit(
+                new Command.SetNqn(name, nqn, false),
+                state -> state.hosts().containsKey(name) ? mappedTo(name) : List.of());
+        return show(name);
+    }
+
+    /** Includes the volumes that an administrator has mapped from outside the caller's project. */
+    private List<VolumeId> mappedTo(String host) {
+        return control.unfiltered().mappingsOf(host).values().stream()
+                .map(Mapping::volume)
+                .toList();
+    }
+
+    /** Answers a fence only when none of the host's I/O can take effect any more. */
+    public HostSchemas.Host fence(String host, boolean isFenced) {
+        String name = InitiatorName.parse(host);
+        control.submit(new Command.FenceHost(name, isFenced));
+        if (isFenced) {
+            control.current();
+            // All volumes that it may have seen; an unmap that ended with not_fenced must be
+            // repeated.
+            var volumes = new TreeSet<>(mappedTo(name));
+            control.unfiltered().volumes().values().stream()
+                    .filter(volume -> volume.anyHostLun() >= 0)
+                    .forEach(volume -> volumes.add(volume.id()));
+            unmapping.fence(volumes, "the host is marked as fenced, but its I/O");
+        }
+        return show(name);
+    }
+
+    public void delete(String name) {
+        control.submit(new Command.DeleteHost(InitiatorName.parse(name)));
+    }
+
+    public List<HostSchemas.Mapping> mappings() {
+        return ClusterViews.plain(control.current()).mappings();
+    }
+
+    public HostSchemas.Mapping map(String name, String volume, HostSchemas.MapVolume request) {
+        String host = InitiatorName.parse(name);
+        HostSchemas.GroupMapping made = mapper.map(MappingTarget.host(host), volume, request);
+        return new HostSchemas.Mapping(
+                host, volume, made.lun(), null, made.readOnly(), made.exclusive());
+    }
+
+    public void unmap(String host, String volume) {
+        VolumeId id = Lookup.volume(control.current(), volume).id();
+        unmapping.submit(new Command.UnmapVolume(InitiatorName.parse(host), id), id);
+    }
+
+    /** Maps a volume to every host, registered or not. */
+    public HostSchemas.GroupMapping mapToEvery(String volume, HostSchemas.MapVolume request) {
+        return mapper.map(MappingTarget.ANY_HOST, volume, request);
+    }
+
+    public void unmapFromEvery(String volume) {
+        VolumeId id = Lookup.volume(control.current(), volume).id();
+        unmapping.submit(new Command.UnmapFromEveryHost(id), id);
+    }
+}

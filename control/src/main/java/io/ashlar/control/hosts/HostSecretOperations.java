@@ -1,0 +1,142 @@
+package io.ashlar.control.hosts;
+
+import io.ashlar.api.HostSchemas;
+import io.ashlar.common.ChapSecrets;
+import io.ashlar.common.InitiatorName;
+import io.ashlar.common.NvmeKey;
+import io.ashlar.common.NvmeKeys;
+import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.common.crypt.SealedChap;
+import io.ashlar.common.crypt.SealedNvmeKeys;
+import io.ashlar.control.access.KeyOperations;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.HostRecord;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requests about the CHAP secrets and NVMe keys of hosts. A host that has any of them cannot use a
+ * protocol for which it has none, so a change with that effect needs {@code force}.
+ */
+public final class HostSecretOperations {
+    private final ControlAccess control;
+    private final KeyOperations keys;
+    private final HostOperations hosts;
+    private final Lockouts lockouts;
+
+    public HostSecretOperations(ControlAccess control, KeyOperations keys, HostOperations hosts) {
+        this.control = control;
+        this.keys = keys;
+        this.hosts = hosts;
+        this.lockouts = new Lockouts(control);
+    }
+
+    public HostSchemas.Host setChap(String host, HostSchemas.HostChap request, boolean force) {
+        String name = InitiatorName.parse(host);
+        if (request.secret() == null) {
+            throw ControlException.invalid(
+                    "'secret' is missing",
+                    "give the host's secret, or DELETE to turn off authentication");
+        }
+        ChapSecrets secrets =
+                new ChapSecrets(
+                        Secret.of(request.secret()),
+                        Optional.ofNullable(request.mutualSecret()).map(Secret::of));
+        Optional<String> problem = secrets.problem();
+        if (problem.isPresent()) {
+            throw ControlException.of(
+                    new Outcome.Rejected(0, Outcome.Reason.INVALID, problem.get()));
+        }
+        ClusterKeys shared = keys.shared();
+        refuseReversed(name, secrets, shared);
+        SealedChap sealed = SealedChap.of(shared, name, secrets);
+        if (lockouts.hasVolumesToLose(name)) {
+            lockouts.checkSecrets(name, before -> before.with(sealed), force);
+        }
+        control.submit(new Command.SealChap(name, sealed));
+        return hosts.show(name);
+    }
+
+    /** The error does not name the other host, because that would help to guess secrets. */
+    private void refuseReversed(String name, ChapSecrets secrets, ClusterKeys shared) {
+        for (HostRecord other : control.newest().hosts().values()) {
+            if (!other.name().equals(name)
+                    && other.chap(shared).filter(secrets::isReversedIn).isPresent()) {
+                throw ControlException.invalid(
+                        "one of the secrets authenticates the opposite direction for another"
+                                + " host: no secret may be used both by a host and by the target",
+                        "choose another secret");
+            }
+        }
+    }
+
+    public HostSchemas.Host removeChap(String host, boolean force) {
+        String name = InitiatorName.parse(host);
+        lockouts.checkSecrets(name, before -> before.withClear(Optional.empty()), force);
+        control.submit(new Command.SetChap(name, Optional.empty()));
+        return hosts.show(name);
+    }
+
+    public HostSchemas.Host setDhchap(String host, HostSchemas.HostDhchap request, boolean force) {
+        NvmeKey key = parse(NvmeKey.Kind.DHCHAP, "secret", request.secret());
+        Optional<NvmeKey> controller =
+                Optional.ofNullable(request.controllerSecret())
+                        .map(text -> parse(NvmeKey.Kind.DHCHAP, "controllerSecret", text));
+        if (controller.filter(other -> other.bytes().equals(key.bytes())).isPresent()) {
+            throw ControlException.invalid(
+                    "the host's key and the controller's are the same", "generate two keys");
+        }
+        SealedNvmeKeys sealed =
+                seal(host, new NvmeKeys(Optional.of(key), controller, Optional.empty()));
+        return changeNvmeKeys(host, before -> before.withDhchapOf(sealed), force);
+    }
+
+    public HostSchemas.Host removeDhchap(String host, boolean force) {
+        return changeNvmeKeys(host, before -> before.withDhchapOf(SealedNvmeKeys.NONE), force);
+    }
+
+    public HostSchemas.Host setTls(String host, HostSchemas.HostTls request, boolean force) {
+        NvmeKey key = parse(NvmeKey.Kind.TLS, "secret", request.secret());
+        SealedNvmeKeys sealed =
+                seal(host, new NvmeKeys(Optional.empty(), Optional.empty(), Optional.of(key)));
+        return changeNvmeKeys(host, before -> before.withTlsOf(sealed), force);
+    }
+
+    public HostSchemas.Host removeTls(String host, boolean force) {
+        return changeNvmeKeys(host, before -> before.withTlsOf(SealedNvmeKeys.NONE), force);
+    }
+
+    private static NvmeKey parse(NvmeKey.Kind kind, String field, @Nullable String text) {
+        if (text == null) {
+            throw ControlException.invalid(
+                    "'" + field + "' is missing", "give the host's key, or DELETE to remove it");
+        }
+        try {
+            return NvmeKey.parse(kind, text);
+        } catch (NvmeKey.InvalidException e) {
+            throw ControlException.of(
+                    new Outcome.Rejected(
+                            0, Outcome.Reason.INVALID, "'" + field + "': " + e.getMessage()));
+        }
+    }
+
+    private SealedNvmeKeys seal(String host, NvmeKeys clear) {
+        return SealedNvmeKeys.of(keys.shared(), InitiatorName.parse(host), clear);
+    }
+
+    private HostSchemas.Host changeNvmeKeys(
+            String host, UnaryOperator<SealedNvmeKeys> change, boolean force) {
+        String name = InitiatorName.parse(host);
+        SealedNvmeKeys before =
+                control.current().hosts().getOrDefault(name, new HostRecord(name)).nvme();
+        SealedNvmeKeys after = change.apply(before);
+        lockouts.checkSecrets(name, known -> known.with(after), force);
+        control.submit(new Command.SetNvmeKeys(name, before, after));
+        return hosts.show(name);
+    }
+}

@@ -1,0 +1,106 @@
+package io.ashlar.control.hosts;
+
+import io.ashlar.api.HostSchemas;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.views.ClusterViews;
+import io.ashlar.control.volumes.Unmapping;
+import io.ashlar.control.volumes.VolumeOperations;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingBook;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.List;
+import java.util.Objects;
+
+/** Maps volumes and snapshots to hosts, host groups and every host. Blocks the calling thread. */
+public final class Mapper {
+    private final ControlAccess control;
+    private final Unmapping unmapping;
+    private final VolumeOperations volumes;
+
+    public Mapper(ControlAccess control, Unmapping unmapping, VolumeOperations volumes) {
+        this.control = control;
+        this.unmapping = unmapping;
+        this.volumes = volumes;
+    }
+
+    /**
+     * @param name of a volume, or {@code VOLUME@SNAPSHOT}
+     */
+    HostSchemas.GroupMapping map(MappingTarget target, String name, HostSchemas.MapVolume request) {
+        ControlState state = control.current();
+        int separator = name.indexOf(MappingBook.VIEW_SEPARATOR);
+        boolean isSnapshot = separator >= 0;
+        VolumeRecord volume =
+                Lookup.volume(state, isSnapshot ? name.substring(0, separator) : name);
+        Command.MapWithMode mapping = mapping(target, volume.id(), isSnapshot, request);
+        Command command =
+                isSnapshot
+                        ? new Command.MapSnapshot(
+                                mapping,
+                                Lookup.snapshot(volume, name.substring(separator + 1)).layer(),
+                                volumes.owner(state))
+                        : compatible(mapping, state);
+        long lun = control.submit(command).value();
+        MappingMode mode = mapping.mode();
+        if (!isSnapshot && !mode.equals(MappingMode.DEFAULT)) {
+            // An earlier unmap may have ended with not_fenced, and its host's writes must not
+            // follow.
+            unmapping.fence(List.of(volume.id()), "the mapping is made, but a former host's I/O");
+        }
+        return new HostSchemas.GroupMapping(
+                name,
+                (int) lun,
+                ClusterViews.flag(mode.isReadOnly()),
+                ClusterViews.flag(mode.isExclusive()));
+    }
+
+    private static Command.MapWithMode mapping(
+            MappingTarget target,
+            VolumeId volume,
+            boolean isSnapshot,
+            HostSchemas.MapVolume request) {
+        int lun = Objects.requireNonNullElse(request.lun(), -1);
+        boolean avoidsReuse = Boolean.TRUE.equals(request.avoidLunReuse());
+        if (avoidsReuse && lun != -1) {
+            throw ControlException.invalid(
+                    "a LUN is given, so its reuse cannot be avoided",
+                    "give 'lun' or 'avoidLunReuse'");
+        }
+        boolean isReadOnly = Objects.requireNonNullElse(request.readOnly(), isSnapshot);
+        if (isSnapshot && !isReadOnly) {
+            throw ControlException.invalid(
+                    "a snapshot can only be mapped read-only", "clone it to get a writable volume");
+        }
+        return new Command.MapWithMode(
+                target,
+                volume,
+                lun,
+                new MappingMode(isReadOnly, Boolean.TRUE.equals(request.exclusive())),
+                avoidsReuse);
+    }
+
+    /**
+     * Until the upgrade is finalized, a mapping without options uses the commands of format version
+     * 1.
+     */
+    private static Command compatible(Command.MapWithMode mapping, ControlState state) {
+        if (mapping.formatVersion() <= state.versions().active()
+                || mapping.avoidsFreedLuns()
+                || !mapping.mode().equals(MappingMode.DEFAULT)) {
+            return mapping;
+        }
+        String name = mapping.target().name();
+        return switch (mapping.target().kind()) {
+            case HOST -> new Command.MapVolume(new Mapping(name, mapping.volume(), mapping.lun()));
+            case GROUP -> new Command.MapVolumeToGroup(name, mapping.volume(), mapping.lun());
+            case ANY_HOST -> new Command.MapToEveryHost(mapping.volume(), mapping.lun());
+        };
+    }
+}

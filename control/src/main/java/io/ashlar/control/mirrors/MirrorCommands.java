@@ -1,0 +1,104 @@
+package io.ashlar.control.mirrors;
+
+import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.Barriers;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.volumes.VolumeOperations;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.Names;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Function;
+
+/** Submits changes of mirrors, behind a barrier if they need one. Blocks. Thread-safe. */
+public final class MirrorCommands {
+    private final ControlAccess control;
+    private final Barriers barriers;
+    private final VolumeOperations volumes;
+
+    public MirrorCommands(ControlAccess control, Barriers barriers, VolumeOperations volumes) {
+        this.control = control;
+        this.barriers = barriers;
+        this.volumes = volumes;
+    }
+
+    /**
+     * @param expectedRevision 0 for any
+     */
+    public void submit(Mirror mirror, long expectedRevision, MirrorChange change) {
+        Function<SortedMap<VolumeId, Long>, Command> command =
+                held -> new Command.ChangeMirror(mirror.id(), expectedRevision, held, change);
+        List<VolumeRecord> held =
+                mirror.volumes().keySet().stream()
+                        .map(control.newest().volumes()::get)
+                        .filter(Objects::nonNull)
+                        .toList();
+        if (change instanceof MirrorChange.BehindBarrier && !held.isEmpty()) {
+            barriers.change(held, command);
+        } else {
+            control.submit(command.apply(Collections.emptySortedMap()));
+        }
+    }
+
+    /**
+     * Throws an {@link ControlException} if this cluster cannot have copies of a peer's volumes.
+     *
+     * @param yielding the volumes that a point can rename
+     */
+    public void checkCopies(List<PeerVolume> copies, String pool, Set<VolumeId> yielding) {
+        ControlState state = control.newest();
+        Lookup.pool(state, pool);
+        for (PeerVolume copy : copies) {
+            String name = String.valueOf(copy.name());
+            if (state.volumeNamed(name)
+                    .filter(other -> !yielding.contains(other.id()))
+                    .isPresent()) {
+                throw ControlException.conflict(
+                        "exists",
+                        "the destination has another volume " + name,
+                        "rename one of the two");
+            }
+            if (!state.projects().admits(name)) {
+                throw ControlException.invalid(
+                        "the destination cannot have a volume " + Names.quoted(name),
+                        "create its project there");
+            }
+        }
+    }
+
+    /** Throws what {@link #submit} would, for a change that needs no barrier. */
+    public void check(Mirror mirror, MirrorChange change) {
+        control.check(
+                new Command.ChangeMirror(mirror.id(), 0, Collections.emptySortedMap(), change));
+    }
+
+    /** The command that creates the copy of a peer's volume. */
+    Command creation(PeerVolume volume, long bytes, String pool) {
+        checkCopies(List.of(volume), pool, Set.of());
+        return volumes.creation(
+                new VolumeSchemas.CreateVolume(
+                        volume.name(),
+                        null,
+                        bytes,
+                        pool,
+                        volume.chunkBytes(),
+                        volume.logicalBlockBytes(),
+                        null,
+                        null,
+                        volume.encrypted(),
+                        null,
+                        null,
+                        null));
+    }
+}

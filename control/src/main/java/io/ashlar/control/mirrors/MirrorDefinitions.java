@@ -1,0 +1,215 @@
+package io.ashlar.control.mirrors;
+
+import static io.ashlar.control.mirrors.MirrorOperations.require;
+
+import io.ashlar.api.MirrorSchemas;
+import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorExtras;
+import io.ashlar.metadata.state.MirrorPeer;
+import io.ashlar.metadata.state.Names;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** Creates mirrors and changes their settings, after checks on both clusters. */
+final class MirrorDefinitions {
+    static final Mirror.Settings DEFAULTS = new Mirror.Settings(60, 0, false);
+
+    private final MirrorServices services;
+    private final ControlAccess control;
+
+    MirrorDefinitions(MirrorServices services) {
+        this.services = services;
+        this.control = services.control();
+    }
+
+    void create(ControlState state, String name, MirrorSchemas.SetMirror request) {
+        if (request.volumes() == null || request.volumes().isEmpty()) {
+            throw ControlException.notFound(
+                    "there is no mirror " + Names.quoted(name), "name its volumes to create it");
+        }
+        String peer = request.peer() != null ? request.peer() : onlyPeer(state);
+        var command =
+                new Command.CreateMirror(
+                        name,
+                        control.env().newId(),
+                        peer,
+                        keyed(state, request.volumes()),
+                        Objects.requireNonNullElse(request.pool(), "default"),
+                        settings(DEFAULTS, request));
+        control.check(command);
+        checkWithPeer(
+                state,
+                peer,
+                command.id(),
+                new MirrorSchemas.PeerOffer(
+                        name,
+                        command.pool(),
+                        PeerReports.volumes(state, command.volumes()),
+                        true,
+                        null));
+        boolean hasSnapshots = Boolean.TRUE.equals(request.snapshots());
+        if (hasSnapshots) {
+            checkSnapshots(state, peer, command.id(), name, command.pool());
+        }
+        control.submit(command);
+        if (hasSnapshots) {
+            control.submit(
+                    new Command.ChangeMirror(
+                            command.id(),
+                            0,
+                            Collections.emptySortedMap(),
+                            new MirrorChange.SetSnapshots(true)));
+        }
+    }
+
+    /** An older peer refuses the field that it does not know. */
+    private void checkSnapshots(
+            ControlState state, String peer, UUID mirror, String name, String pool) {
+        String problem = "mirroring snapshots needs format version 3 on both clusters";
+        String remedy = "upgrade them, and run 'ashlar upgrade finalize'";
+        if (!MirrorExtras.areActive(state)) {
+            throw ControlException.conflict("format_version", problem, remedy);
+        }
+        PeerClient client = services.peers().of(peer);
+        client.offer(mirror, new MirrorSchemas.PeerOffer(name, pool, List.of(), true, null));
+        try {
+            client.offer(mirror, new MirrorSchemas.PeerOffer(name, pool, List.of(), true, true));
+        } catch (ControlException e) {
+            throw e.failure().code().equals(PeerClient.REFUSED)
+                    ? ControlException.conflict("format_version", problem, remedy)
+                    : e;
+        }
+    }
+
+    private static String onlyPeer(ControlState state) {
+        SortedMap<String, MirrorPeer> peers = state.mirrors().peers();
+        if (peers.size() != 1) {
+            throw ControlException.invalid(
+                    "this cluster has " + peers.size() + " peers",
+                    peers.isEmpty()
+                            ? "pair it with 'ashlar mirror peer invite'"
+                            : "name one with --peer");
+        }
+        return peers.firstKey();
+    }
+
+    void change(ControlState state, Mirror mirror, MirrorSchemas.SetMirror request) {
+        require(
+                request.peer() == null || request.peer().equals(mirror.peer()),
+                mirror,
+                "its peer is " + mirror.peer(),
+                "delete it to mirror to another");
+        Mirror.Settings settings = settings(mirror.settings(), request);
+        boolean hasSnapshots =
+                Objects.requireNonNullElse(request.snapshots(), mirror.extras().hasSnapshots());
+        boolean changesSnapshots = hasSnapshots != mirror.extras().hasSnapshots();
+        require(
+                mirror.role().sends()
+                        || (settings.rpoSeconds() == mirror.settings().rpoSeconds()
+                                && settings.bytesPerSecond() == mirror.settings().bytesPerSecond()
+                                && !changesSnapshots),
+                mirror,
+                "this cluster is not the source",
+                "change the RPO, the rate and the snapshots there");
+        String peerPool = mirror.offeredPool().orElse(mirror.pool());
+        List<MirrorChange> changes = new ArrayList<>(List.of(new MirrorChange.Configure(settings)));
+        if (request.pool() != null) {
+            poolChange(mirror, request.pool()).ifPresent(changes::add);
+        }
+        if (changesSnapshots) {
+            if (hasSnapshots) {
+                checkSnapshots(state, mirror.peer(), mirror.id(), mirror.name(), peerPool);
+            }
+            changes.add(new MirrorChange.SetSnapshots(hasSnapshots));
+        }
+        SortedMap<VolumeId, UUID> volumes =
+                request.volumes() == null ? mirror.volumes() : keyed(state, request.volumes());
+        if (!volumes.keySet().equals(mirror.volumes().keySet())) {
+            changes.add(new MirrorChange.SetVolumes(volumes));
+        }
+        changes.forEach(change -> services.commands().check(mirror, change));
+        SortedMap<VolumeId, UUID> added = new TreeMap<>(volumes);
+        added.keySet().removeAll(mirror.volumes().keySet());
+        if (!added.isEmpty()) {
+            checkWithPeer(
+                    state,
+                    mirror.peer(),
+                    mirror.id(),
+                    new MirrorSchemas.PeerOffer(
+                            mirror.name(),
+                            peerPool,
+                            PeerReports.volumes(state, added),
+                            true,
+                            null));
+        }
+        changes.forEach(change -> services.commands().submit(mirror, 0, change));
+    }
+
+    /** Only the destination moves its copies, so a source can only name the pool that they have. */
+    private Optional<MirrorChange> poolChange(Mirror mirror, String pool) {
+        if (!mirror.role().sends()) {
+            return pool.equals(mirror.pool())
+                    ? Optional.empty()
+                    : Optional.of(new MirrorChange.SetPool(pool));
+        }
+        String present =
+                mirror.offeredPool().isPresent()
+                        ? mirror.offeredPool().get()
+                        : services.peers().of(mirror.peer()).report(mirror.id()).pool();
+        require(
+                present != null,
+                mirror,
+                "the peer's release does not report the pool of its copies",
+                "leave out --pool");
+        require(
+                pool.equals(present),
+                mirror,
+                "the peer keeps its copies in pool " + PeerClient.printable(present),
+                "move them there with 'ashlar volume move-pool', and then run this there");
+        return Optional.empty();
+    }
+
+    private void checkWithPeer(
+            ControlState state, String peer, UUID mirror, MirrorSchemas.PeerOffer offer) {
+        boolean isOpen = PeerClients.link(state, peer).caFingerprint().isEmpty();
+        for (PeerVolume volume : Objects.requireNonNull(offer.volumes())) {
+            if (isOpen && volume.encrypted()) {
+                throw ControlException.invalid(
+                        "volume "
+                                + volume.name()
+                                + " is encrypted, and the link between open clusters is not",
+                        "secure both clusters, and pair them again");
+            }
+        }
+        services.peers().of(peer).offer(mirror, offer);
+    }
+
+    private SortedMap<VolumeId, UUID> keyed(ControlState state, List<String> names) {
+        SortedMap<VolumeId, UUID> volumes = new TreeMap<>();
+        names.forEach(name ->
+                volumes.put(
+                        Lookup.volume(state, String.valueOf(name)).id(), control.env().newId()));
+        return volumes;
+    }
+
+    private static Mirror.Settings settings(Mirror.Settings old, MirrorSchemas.SetMirror request) {
+        return new Mirror.Settings(
+                Objects.requireNonNullElse(request.rpoSeconds(), old.rpoSeconds()),
+                Objects.requireNonNullElse(request.bytesPerSecond(), old.bytesPerSecond()),
+                Objects.requireNonNullElse(request.paused(), old.isPaused()));
+    }
+}

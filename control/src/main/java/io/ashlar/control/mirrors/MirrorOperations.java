@@ -1,0 +1,230 @@
+package io.ashlar.control.mirrors;
+
+import io.ashlar.api.MirrorSchemas;
+import io.ashlar.api.MirrorSchemas.PeerReport;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.Mirror.Role;
+import io.ashlar.metadata.state.Names;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/** Operators' requests about mirrors. */
+public final class MirrorOperations {
+    private final MirrorServices services;
+    private final ControlAccess control;
+    private final MirrorDefinitions definitions;
+
+    public MirrorOperations(MirrorServices services) {
+        this.services = services;
+        this.control = services.control();
+        this.definitions = new MirrorDefinitions(services);
+    }
+
+    public List<MirrorSchemas.MirrorStatus> list() {
+        return MirrorViews.all(control.current(), control.env().millis());
+    }
+
+    public MirrorSchemas.MirrorStatus sync(String name) {
+        return change(
+                name,
+                (_, _) ->
+                        new MirrorChange.TakePoint(control.env().newId(), control.env().millis()));
+    }
+
+    public MirrorSchemas.MirrorStatus failOver(String name) {
+        return change(name, this::demotion);
+    }
+
+    public MirrorSchemas.MirrorStatus promote(String name, boolean isForced) {
+        return change(name, (_, mirror) -> promotion(mirror, isForced));
+    }
+
+    public MirrorSchemas.MirrorStatus accept(String name) {
+        return change(name, (_, mirror) -> acceptance(mirror));
+    }
+
+    public MirrorSchemas.MirrorStatus resync(String name) {
+        return change(name, this::resync);
+    }
+
+    public MirrorSchemas.MirrorStatus verify(String name) {
+        return change(
+                name,
+                (_, mirror) ->
+                        new MirrorChange.Verify(
+                                mirror.verification()
+                                        .at(
+                                                mirror.verification()
+                                                        .running()
+                                                        .orElse(Mirror.Cursor.START))));
+    }
+
+    private MirrorSchemas.MirrorStatus change(
+            String name, BiFunction<ControlState, Mirror, MirrorChange> decision) {
+        ControlState state = control.current();
+        Mirror mirror = named(state, name);
+        services.commands().submit(mirror, 0, decision.apply(state, mirror));
+        return show(name);
+    }
+
+    public MirrorSchemas.MirrorStatus rehearse(String name, MirrorSchemas.RehearseMirror request) {
+        String suffix = Objects.requireNonNullElse(request.suffix(), "-rehearsal");
+        services.commands()
+                .submit(named(control.current(), name), 0, new MirrorChange.Rehearse(suffix));
+        return show(name);
+    }
+
+    private static Mirror named(ControlState state, String name) {
+        Mirror mirror = state.mirrors().all().get(name);
+        if (mirror == null) {
+            throw ControlException.notFound(
+                    "there is no mirror " + Names.quoted(name),
+                    "list them with 'ashlar mirror status'");
+        }
+        return mirror;
+    }
+
+    public MirrorSchemas.MirrorStatus show(String name) {
+        ControlState state = control.current();
+        return MirrorViews.of(state, named(state, name), control.env().millis());
+    }
+
+    static void require(boolean condition, Mirror mirror, String problem, String remedy) {
+        if (!condition) {
+            throw ControlException.conflict(
+                    "in_use", "mirror " + mirror.name() + ": " + problem, remedy);
+        }
+    }
+
+    // ---- definition
+
+    public MirrorSchemas.MirrorStatus set(String name, MirrorSchemas.SetMirror request) {
+        ControlState state = control.current();
+        Mirror mirror = state.mirrors().all().get(name);
+        if (mirror == null) {
+            definitions.create(state, name, request);
+        } else {
+            definitions.change(state, mirror, request);
+        }
+        return show(name);
+    }
+
+    public void delete(String name, boolean isForced) {
+        Mirror mirror = named(control.current(), name);
+        require(
+                isForced || mirror.role() == Role.SOURCE,
+                mirror,
+                "this cluster is not the source, and hosts could then write to its copies",
+                "add --force if that is intended");
+        services.commands().submit(mirror, 0, new MirrorChange.Delete(mirror.role()));
+    }
+
+    // ---- changes of role
+
+    /** Hosts lose the volumes at once, so this refuses a failover that would not complete soon. */
+    private MirrorChange demotion(ControlState state, Mirror mirror) {
+        require(
+                mirror.role() == Role.SOURCE,
+                mirror,
+                "this cluster's role is " + mirror.role().label(),
+                "run this on the source, or 'ashlar mirror promote --force' if that is lost");
+        PeerReport peer = services.peers().of(mirror.peer()).report(mirror.id());
+        PeerReport own = PeerReports.of(state, mirror);
+        require(
+                !PeerReports.isSplit(own, peer) && !peer.mismatched(),
+                mirror,
+                "the clusters have different data",
+                "run 'ashlar mirror resync' on the one whose data is to be replaced");
+        require(
+                mirror.mismatch().isEmpty(),
+                mirror,
+                "its data has failed a verification",
+                "check the data, and run 'ashlar mirror accept'");
+        require(
+                !peer.paused() && !mirror.settings().isPaused(),
+                mirror,
+                "it is paused",
+                "resume it on both clusters");
+        require(
+                peer.error().isEmpty(),
+                mirror,
+                "the peer reports a failure",
+                "look at 'ashlar mirror status'");
+        // Otherwise the final point carries the names.
+        Optional<String> crossed =
+                own.extras() != null && peer.extras() != null
+                        ? Optional.empty()
+                        : PeerReports.crossedName(own, peer);
+        require(
+                crossed.isEmpty(),
+                mirror,
+                "the peer's volume " + crossed.orElse("") + " is the copy of another volume",
+                "rename the copies there to match");
+        boolean hasAll =
+                !peer.points().isEmpty()
+                        && !peer.points().getLast().abandoned()
+                        && peer.points()
+                                .getLast()
+                                .sizes()
+                                .keySet()
+                                .containsAll(mirror.volumes().values());
+        require(
+                hasAll,
+                mirror,
+                "the peer has no complete copy yet",
+                "wait for it with 'ashlar mirror sync'");
+        return new MirrorChange.Demote(control.env().newId(), control.env().millis());
+    }
+
+    private static MirrorChange promotion(Mirror mirror, boolean isForced) {
+        require(
+                mirror.role() != Role.SOURCE,
+                mirror,
+                "this cluster is the source already",
+                "there is nothing to do");
+        require(
+                isForced || mirror.role() == Role.DEMOTED,
+                mirror,
+                "the peer may be serving hosts, and may have newer writes",
+                "run 'ashlar mirror failover' there, or add --force if it is lost");
+        return new MirrorChange.Promote(mirror.role());
+    }
+
+    private static MirrorChange acceptance(Mirror mirror) {
+        require(
+                !mirror.mismatch().isEmpty(),
+                mirror,
+                "it has no mismatch",
+                "there is nothing to do");
+        require(
+                mirror.role() == Role.SOURCE,
+                mirror,
+                "this cluster's role is " + mirror.role().label(),
+                "copy the data again with 'ashlar mirror resync'");
+        return new MirrorChange.Accept();
+    }
+
+    private MirrorChange resync(ControlState state, Mirror mirror) {
+        PeerReport peer = services.peers().of(mirror.peer()).report(mirror.id());
+        PeerReport own = PeerReports.of(state, mirror);
+        require(
+                PeerReports.role(peer).sends(),
+                mirror,
+                "the peer is not a source",
+                "promote it first, or run this there");
+        require(
+                PeerReports.isSplit(own, peer)
+                        || own.mismatched()
+                        || (!mirror.mismatch().isEmpty() && mirror.recoveryPoint().isPresent()),
+                mirror,
+                "this cluster follows the peer already",
+                "there is nothing to do");
+        return new MirrorChange.Resync(control.env().newId(), control.env().millis());
+    }
+}

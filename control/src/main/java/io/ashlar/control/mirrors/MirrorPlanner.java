@@ -1,0 +1,161 @@
+package io.ashlar.control.mirrors;
+
+import io.ashlar.api.MirrorSchemas.PeerExtras;
+import io.ashlar.api.MirrorSchemas.PeerPoint;
+import io.ashlar.api.MirrorSchemas.PeerReport;
+import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.Mirror.Role;
+import io.ashlar.metadata.state.MirrorPoint;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Decides one side's next step (docs/protocol.md, "Mirrors"). It changes nothing.
+ *
+ * <p>The peer's report must have been requested after the local state was read, and a change must
+ * be conditional on that state's revision.
+ */
+final class MirrorPlanner {
+    sealed interface Step {}
+
+    record Change(MirrorChange change) implements Step {}
+
+    /** Create the volume, and add it to the mirror. */
+    record CreateCopy(PeerVolume volume, long bytes) implements Step {}
+
+    enum Plain implements Step {
+        /** Continue the running transfer. */
+        RECEIVE,
+        WAIT,
+        SPLIT_BRAIN,
+        NO_SOURCE
+    }
+
+    private final ControlState state;
+    private final Mirror mirror;
+    private final PeerReport own;
+    private final PeerReport peer;
+    private final PeerDetails details;
+    private final TransferFailures failures;
+
+    MirrorPlanner(
+            ControlState state,
+            Mirror mirror,
+            PeerReport peer,
+            PeerDetails details,
+            TransferFailures failures) {
+        this.state = state;
+        this.mirror = mirror;
+        this.own = PeerReports.of(state, mirror);
+        this.peer = peer;
+        this.details = details;
+        this.failures = failures;
+    }
+
+    /**
+     * @param newId for a point or a stream
+     */
+    Step next(long nowMillis, UUID newId) {
+        if (PeerReports.isSplit(own, peer)) {
+            return Plain.SPLIT_BRAIN;
+        }
+        if (PeerReports.mayFollow(own, peer)) {
+            return mirror.role() == Role.DESTINATION
+                    ? asDestination(newId)
+                    : new Change(new MirrorChange.Follow());
+        }
+        if (mirror.role().sends()) {
+            return PeerReports.role(peer) == Role.DESTINATION
+                    ? asSource(nowMillis, newId)
+                    : Plain.WAIT;
+        }
+        if (mirror.role() == PeerReports.role(peer) || !PeerReports.haveSameNewest(own, peer)) {
+            return Plain.NO_SOURCE;
+        }
+        return mirror.role() == Role.RELEASED
+                ? Plain.WAIT
+                : new Change(new MirrorChange.Promote(Role.DESTINATION));
+    }
+
+    private boolean isPaused() {
+        return own.paused() || peer.paused();
+    }
+
+    private Step asSource(long nowMillis, UUID newId) {
+        Optional<UUID> common = PeerReports.common(own, peer).map(PeerPoint::id);
+        if (mirror.offeredPool().isPresent() || !common.equals(mirror.acknowledged())) {
+            return new Change(new MirrorChange.Acknowledge(common));
+        }
+        PeerExtras extras = own.extras() == null ? null : peer.extras();
+        if (extras != null && extras.receiving() != null && hasPassedOver(extras.receiving())) {
+            return new Change(new MirrorChange.Supersede(extras.receiving()));
+        }
+        if (mirror.role() == Role.DEMOTED) {
+            return PeerReports.haveSameNewest(own, peer) && !peer.mismatched()
+                    ? new Change(new MirrorChange.Release())
+                    : Plain.WAIT;
+        }
+        boolean isStalled = extras != null && extras.stalled();
+        boolean isDue =
+                mirror.newest()
+                        .map(point ->
+                                isSuperseded(point, nowMillis)
+                                        || (isStalled
+                                                && isReceiving(point)
+                                                && isOld(point, nowMillis)))
+                        .orElse(true);
+        return isDue && !isPaused()
+                ? new Change(new MirrorChange.TakePoint(newId, nowMillis))
+                : Plain.WAIT;
+    }
+
+    /** Whether a pending point is older than the one that the destination receives. */
+    private boolean hasPassedOver(UUID receiving) {
+        List<MirrorPoint> pending = mirror.pendingPoints();
+        return pending
+                .subList(
+                        0,
+                        mirror.point(receiving)
+                                .map(pending::indexOf)
+                                .filter(at -> at > 0)
+                                .orElse(0))
+                .stream()
+                .anyMatch(point -> !point.isNeededByPoolMove(state));
+    }
+
+    private boolean isReceiving(MirrorPoint point) {
+        return peer.extras() != null && point.id().equals(peer.extras().receiving());
+    }
+
+    private boolean isOld(MirrorPoint point, long nowMillis) {
+        return Math.abs(nowMillis - point.millis()) >= mirror.settings().intervalMillis();
+    }
+
+    /** Points do not queue up: the next one waits until this one has arrived. */
+    private boolean isSuperseded(MirrorPoint newest, long nowMillis) {
+        return PeerReports.hasNewest(peer, own)
+                && (isOld(newest, nowMillis)
+                        || !PeerReports.haveSameNewest(own, peer)
+                        || !newest.layers().keySet().equals(mirror.volumes().keySet()));
+    }
+
+    private Step asDestination(UUID stream) {
+        var settings = new Mirror.Settings(peer.rpoSeconds(), peer.bytesPerSecond(), own.paused());
+        if (!settings.equals(mirror.settings())) {
+            return new Change(new MirrorChange.Configure(settings));
+        }
+        boolean hasSnapshots =
+                own.extras() != null && peer.extras() != null && peer.extras().snapshots();
+        if (hasSnapshots != mirror.extras().hasSnapshots()) {
+            return new Change(new MirrorChange.SetSnapshots(hasSnapshots));
+        }
+        if (isPaused() || peer.points().isEmpty()) {
+            return Plain.WAIT;
+        }
+        return new TransferPlanner(state, mirror, own, peer, details, failures).next(stream);
+    }
+}

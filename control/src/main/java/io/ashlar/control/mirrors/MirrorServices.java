@@ -1,0 +1,14 @@
+package io.ashlar.control.mirrors;
+
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.contents.ImportWrites;
+import io.ashlar.control.contents.TransferThrottle;
+
+/** What the workers and the request handlers of mirrors share. */
+public record MirrorServices(
+        ControlAccess control,
+        MirrorCommands commands,
+        PeerClients peers,
+        PointReader reader,
+        ImportWrites writes,
+        TransferThrottle throttle) {}

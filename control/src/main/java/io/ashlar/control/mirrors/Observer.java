@@ -1,0 +1,72 @@
+package io.ashlar.control.mirrors;
+
+import io.ashlar.api.MirrorSchemas.PeerExtras;
+import io.ashlar.api.MirrorSchemas.PeerReport;
+import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorAttributes;
+import io.ashlar.metadata.state.MirrorObservations;
+import io.ashlar.metadata.state.Projects;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/** Derives a mirror's {@link MirrorObservations} from the peer's report. Pure. */
+final class Observer {
+    private Observer() {}
+
+    static MirrorObservations of(
+            ControlState state, Mirror mirror, PeerReport peer, String snapshotError) {
+        PeerExtras extras = peer.extras();
+        return new MirrorObservations(
+                mirror.extras().observed().noPointSinceMillis(),
+                volumes(mirror, extras == null ? List.of() : extras.backedUp()),
+                volumes(mirror, extras == null ? List.of() : extras.scheduled()),
+                namesOnPeer(state, mirror, peer),
+                snapshotError,
+                extras == null ? "" : PeerClient.printable(extras.warning()));
+    }
+
+    private static SortedSet<VolumeId> volumes(Mirror mirror, List<UUID> keys) {
+        SortedSet<VolumeId> volumes = new TreeSet<>();
+        keys.forEach(key -> mirror.volume(key).ifPresent(volumes::add));
+        return volumes;
+    }
+
+    /** A rename that the next point will carry is not a difference. */
+    private static SortedMap<VolumeId, String> namesOnPeer(
+            ControlState state, Mirror mirror, PeerReport peer) {
+        SortedMap<VolumeId, MirrorAttributes> atPoint = mirror.extras().attributes();
+        boolean areMirrored = peer.extras() != null;
+        boolean hasArrived =
+                mirror.role().sends()
+                        && PeerReports.role(peer) == Mirror.Role.DESTINATION
+                        && !peer.points().isEmpty()
+                        && mirror.newest()
+                                .filter(point -> point.id().equals(peer.points().getLast().id()))
+                                .isPresent();
+        if (areMirrored && !hasArrived) {
+            return mirror.extras().observed().namesOnPeer(); // a destination's rules set them
+        }
+        SortedMap<VolumeId, String> names = new TreeMap<>();
+        for (PeerVolume volume : peer.volumes()) {
+            mirror.volume(volume.key())
+                    .ifPresent(id -> {
+                        MirrorAttributes sent = areMirrored ? atPoint.get(id) : null;
+                        String expected =
+                                sent == null ? VolumeRules.present(state, id).name() : sent.name();
+                        if (!expected.equals(volume.name())
+                                && Projects.isWellFormed(volume.name())) {
+                            names.put(id, volume.name());
+                        }
+                    });
+        }
+        return names;
+    }
+}

@@ -1,0 +1,15 @@
+package io.ashlar.control.mirrors;
+
+import io.ashlar.api.MirrorSchemas.PeerAttributes;
+import io.ashlar.api.MirrorSchemas.PeerSnapshot;
+import java.util.List;
+import java.util.UUID;
+
+/** What is too large for the report that a source sends each second. Calls may block. */
+interface PeerDetails {
+    /** Of the source's newest point; fails if that is another one by now. */
+    List<PeerAttributes> attributes(UUID point);
+
+    /** The users' snapshots of a volume, at least as recent as the digest. */
+    List<PeerSnapshot> snapshots(UUID key, UUID digest);
+}

@@ -1,0 +1,173 @@
+package io.ashlar.control.mirrors;
+
+import io.ashlar.api.MirrorSchemas.PeerAttributes;
+import io.ashlar.api.MirrorSchemas.PeerExtras;
+import io.ashlar.api.MirrorSchemas.PeerPoint;
+import io.ashlar.api.MirrorSchemas.PeerReport;
+import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.Mirror.Role;
+import io.ashlar.metadata.state.MirrorExtras;
+import io.ashlar.metadata.state.MirrorPoint;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.control.checks.MirrorGaps;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** What the two sides of a mirror tell each other, and what follows from a pair of reports. */
+public final class PeerReports {
+    private PeerReports() {}
+
+    public static PeerReport of(ControlState state, Mirror mirror) {
+        Mirror.Settings settings = mirror.settings();
+        return new PeerReport(
+                state.clusterId(),
+                mirror.role().label(),
+                volumes(state, mirror.volumes()),
+                mirror.points().stream().map(point -> point(state, mirror, point)).toList(),
+                settings.rpoSeconds(),
+                settings.bytesPerSecond(),
+                settings.isPaused(),
+                mirror.isRecovered(),
+                !mirror.verification().mismatch().isEmpty(),
+                mirror.problems().error(),
+                mirror.pool(),
+                MirrorExtras.areActive(state) ? extras(state, mirror) : null);
+    }
+
+    private static PeerExtras extras(ControlState state, Mirror mirror) {
+        MirrorExtras extras = mirror.extras();
+        Map<UUID, UUID> digests = new TreeMap<>();
+        Map<UUID, Map<UUID, Long>> layers = new TreeMap<>();
+        if (extras.hasSnapshots() && mirror.role().sends()) {
+            mirror.volumes()
+                    .forEach((id, key) -> digests.put(key, UserSnapshots.digest(state, id)));
+            for (MirrorPoint point : mirror.points()) {
+                Map<UUID, Long> byKey = new TreeMap<>();
+                point.layers().forEach((id, layer) -> byKey.put(mirror.volumes().get(id), layer));
+                layers.put(point.id(), byKey);
+            }
+        }
+        return new PeerExtras(
+                !extras.attributes().isEmpty(),
+                mirror.transfer().map(Mirror.Transfer::point).orElse(null),
+                extras.isStalled(),
+                mirror.backedUp(state).stream().map(mirror.volumes()::get).toList(),
+                mirror.scheduled(state).stream().map(mirror.volumes()::get).toList(),
+                MirrorGaps.forPeer(state, mirror),
+                extras.hasSnapshots(),
+                digests,
+                layers);
+    }
+
+    /** Of the newest point. */
+    public static List<PeerAttributes> attributes(Mirror mirror) {
+        List<PeerAttributes> all = new ArrayList<>();
+        mirror.extras()
+                .attributes()
+                .forEach((id, each) ->
+                        all.add(
+                                new PeerAttributes(
+                                        Objects.requireNonNull(mirror.volumes().get(id)),
+                                        each.name(),
+                                        each.labels(),
+                                        each.limits().iops(),
+                                        each.limits().bytesPerSecond(),
+                                        each.limits().burstSeconds())));
+        return all;
+    }
+
+    public static List<PeerVolume> volumes(ControlState state, Map<VolumeId, UUID> keys) {
+        List<PeerVolume> all = new ArrayList<>();
+        keys.forEach((id, key) -> {
+            VolumeRecord volume = VolumeRules.present(state, id);
+            all.add(
+                    new PeerVolume(
+                            key,
+                            volume.name(),
+                            volume.chunkBytes(),
+                            volume.logicalBlockBytes(),
+                            volume.key().isPresent()));
+        });
+        return all;
+    }
+
+    private static PeerPoint point(ControlState state, Mirror mirror, MirrorPoint point) {
+        Map<UUID, Long> sizes = new TreeMap<>();
+        mirror.volumes()
+                .forEach((id, key) -> {
+                    SnapshotRecord snapshot = point.snapshotOf(VolumeRules.present(state, id));
+                    if (snapshot != null) {
+                        sizes.put(key, snapshot.bytes());
+                    }
+                });
+        return new PeerPoint(point.id(), point.millis(), sizes, point.isAbandoned());
+    }
+
+    public static Role role(PeerReport report) {
+        return Role.valueOf(report.role().toUpperCase(Locale.ROOT));
+    }
+
+    static Optional<PeerPoint> find(PeerReport report, UUID point) {
+        return report.points().stream().filter(each -> each.id().equals(point)).findFirst();
+    }
+
+    /** Whether {@code other} has the newest point of {@code side}. */
+    static boolean hasNewest(PeerReport other, PeerReport side) {
+        return !side.points().isEmpty() && find(other, side.points().getLast().id()).isPresent();
+    }
+
+    static boolean haveSameNewest(PeerReport one, PeerReport other) {
+        return hasNewest(other, one)
+                && one.points().getLast().id().equals(other.points().getLast().id());
+    }
+
+    /** The source's newest point that the destination has too. */
+    static Optional<PeerPoint> common(PeerReport source, PeerReport destination) {
+        return source.points().reversed().stream()
+                .filter(point -> find(destination, point.id()).isPresent())
+                .findFirst();
+    }
+
+    /** Whether neither side can follow the other without discarding data. */
+    public static boolean isSplit(PeerReport one, PeerReport other) {
+        return (role(one).sends() || role(other).sends())
+                && !mayFollow(one, other)
+                && !mayFollow(other, one);
+    }
+
+    static boolean mayFollow(PeerReport side, PeerReport source) {
+        return role(source).sends()
+                && switch (role(side)) {
+                    case SOURCE -> false;
+                    case DEMOTED, RELEASED -> hasNewest(source, side);
+                    case DESTINATION ->
+                            !side.recovered()
+                                    && (side.points().isEmpty()
+                                            || side.points().getLast().abandoned()
+                                            || hasNewest(source, side));
+                };
+    }
+
+    /** A name that the two sides use for different volumes of the mirror. */
+    public static Optional<String> crossedName(PeerReport one, PeerReport other) {
+        return one.volumes().stream()
+                .filter(volume ->
+                        other.volumes().stream()
+                                .anyMatch(each ->
+                                        each.name().equals(volume.name())
+                                                && !each.key().equals(volume.key())))
+                .map(PeerVolume::name)
+                .findFirst();
+    }
+}

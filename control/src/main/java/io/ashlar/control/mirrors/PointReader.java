@@ -1,0 +1,132 @@
+package io.ashlar.control.mirrors;
+
+import io.ashlar.api.MirrorSchemas;
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.SnapshotSchemas.Extent;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.contents.SnapshotContents;
+import io.ashlar.control.contents.TransferThrottle;
+import io.ashlar.replication.BlockGroups;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+
+/** Reads this cluster's snapshots in windows, yielding to host I/O. Thread-safe. */
+public final class PointReader {
+    private final SnapshotContents contents;
+    private final TransferThrottle throttle;
+
+    /** One volume of one of this cluster's points, or a user's snapshot that is mirrored. */
+    public record Local(VolumeId volume, SnapshotRecord snapshot) {
+        public static Optional<Local> of(ControlState state, Mirror mirror, UUID point, UUID key) {
+            return mirror.volume(key)
+                    .flatMap(id ->
+                            mirror.point(point)
+                                    .map(found -> found.snapshotOf(VolumeRules.present(state, id)))
+                                    .or(() ->
+                                            mirror.extras().hasSnapshots()
+                                                    ? UserSnapshots.find(state, id, point)
+                                                    : Optional.empty())
+                                    .map(snapshot -> new Local(id, snapshot)));
+        }
+    }
+
+    public PointReader(ControlAccess control, BlockGroups groups, TransferThrottle throttle) {
+        // A pause after every 4 KiB read would starve the mirror, so whole windows are throttled.
+        this.contents =
+                new SnapshotContents(
+                        control, groups, new TransferThrottle(() -> false, control.env().clock()));
+        this.throttle = throttle;
+    }
+
+    public SnapshotSchemas.Extents extents(Local of, Optional<Local> base, long offset) {
+        return contents.extents(
+                of.volume(), of.snapshot(), base.map(Local::snapshot).orElse(null), offset);
+    }
+
+    public byte[] read(Local of, Window window) {
+        List<byte[]> parts =
+                throttle.run(() ->
+                        Window.concurrently(
+                                window.data(),
+                                each ->
+                                        contents.read(
+                                                of.volume(),
+                                                of.snapshot(),
+                                                each.offset(),
+                                                (int) each.length())));
+        if (parts.size() == 1) {
+            return parts.getFirst();
+        }
+        ByteBuffer all = ByteBuffer.allocate(window.dataBytes());
+        parts.forEach(all::put);
+        return all.array();
+    }
+
+    /**
+     * Hashes the blocks that are not zero, so that the result does not depend on what is allocated.
+     *
+     * @param isEnough whether to stop before {@code end}
+     */
+    public MirrorSchemas.PeerDigest digest(
+            Local of, long offset, long end, BooleanSupplier isEnough) {
+        MessageDigest hash = sha256();
+        Deque<Extent> queue = new ArrayDeque<>();
+        long listed = offset;
+        long done;
+        do {
+            if (queue.isEmpty()) {
+                SnapshotSchemas.Extents page = extents(of, Optional.empty(), listed);
+                listed = Math.min(end, Objects.requireNonNullElse(page.next(), end));
+                page.extents().stream()
+                        .filter(each -> Window.isData(each) && each.offset() < end)
+                        .forEach(each ->
+                                queue.add(
+                                        new Extent(
+                                                each.offset(),
+                                                Math.min(each.length(), end - each.offset()),
+                                                each.kind())));
+            }
+            Window window = Window.take(queue);
+            update(hash, window, read(of, window));
+            done = queue.isEmpty() ? listed : window.end();
+        } while (done < end && !isEnough.getAsBoolean());
+        return new MirrorSchemas.PeerDigest(done, HexFormat.of().formatHex(hash.digest()));
+    }
+
+    private static void update(MessageDigest hash, Window window, byte[] data) {
+        int at = 0;
+        for (Extent extent : window.data()) {
+            for (long offset = 0; offset < extent.length(); offset += Sizes.BLOCK_BYTES) {
+                if (!Window.isZeroBlock(data, at)) {
+                    hash.update(
+                            ByteBuffer.allocate(Long.BYTES).putLong(0, extent.offset() + offset));
+                    hash.update(data, at, Sizes.BLOCK_BYTES);
+                }
+                at += Sizes.BLOCK_BYTES;
+            }
+        }
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e); // every JDK has it
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package io.ashlar.control.mirrors;
+
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.SnapshotSchemas.Extent;
+import io.ashlar.common.Clock;
+import io.ashlar.common.Payload;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.contents.Pacer;
+import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ImportRecord;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorIncoming;
+import io.ashlar.metadata.state.MirrorSnapshot;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.volume.IoRequest;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Fetches one point or user's snapshot and writes it, several windows at a time. A transfer writes
+ * each range with the same data every time, so any node can resume it, even while another still
+ * writes. Owned by the mirror's worker.
+ */
+final class PointReceiver implements AutoCloseable {
+    /**
+     * Windows that take longer than this are fetched fewer at a time, so that a slow link keeps
+     * short queues.
+     */
+    private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * @param base empty if the volume starts empty
+     */
+    private record Target(VolumeRecord volume, PeerClient.Remote remote, Optional<UUID> base) {}
+
+    /**
+     * @param nanos completes with the time that the window took
+     */
+    private record Pending(Mirror.Cursor end, Future<Long> nanos) {}
+
+    private final MirrorServices services;
+    private final String peer;
+    private final UUID stream;
+    private final Pacer pacer;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Deque<Target> targets = new ArrayDeque<>();
+    private final Deque<Extent> extents = new ArrayDeque<>();
+    private final Deque<Pending> pending = new ArrayDeque<>();
+    private final AtomicLong received = new AtomicLong();
+    private Mirror.Cursor listed;
+    private Mirror.Cursor done;
+    private final long begunNanos;
+    private final Clock clock;
+    private final long spreadNanos;
+    private final Map<VolumeId, Long> sizes = new HashMap<>();
+    private int depth = 1;
+
+    /**
+     * @param spread for how long it may take in order to disturb hosts less; zero for full speed
+     */
+    PointReceiver(
+            MirrorServices services,
+            ControlState state,
+            Mirror mirror,
+            Pacer pacer,
+            Duration spread) {
+        clock = services.control().env().clock();
+        begunNanos = clock.nanos();
+        spreadNanos = spread.toNanos();
+        Mirror.Transfer transfer = mirror.transfer().orElseThrow();
+        this.services = services;
+        this.pacer = pacer;
+        peer = mirror.peer();
+        stream = transfer.stream();
+        listed = transfer.done();
+        done = transfer.done();
+        MirrorIncoming incoming = mirror.extras().incoming();
+        UUID source = incoming.snapshot().map(MirrorSnapshot::reference).orElse(transfer.point());
+        mirror.volumes()
+                .forEach((id, key) -> {
+                    ImportRecord running = state.imports().running().get(id);
+                    if (running != null) {
+                        sizes.put(id, VolumeRules.present(state, id).bytes());
+                        targets.add(
+                                new Target(
+                                        VolumeRules.present(state, id),
+                                        new PeerClient.Remote(mirror.id(), source, key),
+                                        Optional.ofNullable(incoming.bases().get(id))
+                                                .map(MirrorIncoming.Base::reference)
+                                                .or(transfer::base)
+                                                .filter(_ -> running.base() != 0)));
+                    }
+                });
+    }
+
+    boolean isOf(Mirror mirror) {
+        return mirror.transfer().filter(transfer -> transfer.stream().equals(stream)).isPresent();
+    }
+
+    /** Works for about that long, and returns what to record. After a failure it must be closed. */
+    MirrorChange advance(Duration time) throws InterruptedException {
+        long end = clock.nanos() + time.toNanos();
+        while (!targets.isEmpty() || !pending.isEmpty()) {
+            long left = end - clock.nanos();
+            if (left <= 0) {
+                return new MirrorChange.Progress(stream, done, received.getAndSet(0));
+            }
+            if (targets.isEmpty() || pending.size() >= (isAheadOfTime() ? 1 : depth)) {
+                awaitOldest(left);
+            } else if (extents.isEmpty()) {
+                list(targets.getFirst());
+            } else {
+                Target target = targets.getFirst();
+                Window window = Window.take(extents);
+                pending.add(
+                        new Pending(
+                                new Mirror.Cursor(target.volume().id().value(), window.end()),
+                                threads.submit(() -> copy(target, window))));
+            }
+        }
+        return new MirrorChange.Finish(stream, received.getAndSet(0));
+    }
+
+    /** While it is, one window at a time keeps the queues short that hosts' requests share. */
+    private boolean isAheadOfTime() {
+        double total = 0;
+        double passed = 0;
+        for (var each : sizes.entrySet()) {
+            total += each.getValue();
+            passed += Math.min(each.getValue(), done.offsetIn(each.getKey()));
+        }
+        // The first tenth of the time shows the speed.
+        return clock.nanos() - begunNanos < spreadNanos * Math.max(0.1, passed / total);
+    }
+
+    private void list(Target target) {
+        VolumeRecord volume = target.volume();
+        long offset = listed.offsetIn(volume.id());
+        if (pending.isEmpty()) {
+            done = listed;
+        }
+        if (offset >= volume.bytes()) {
+            targets.removeFirst();
+            return;
+        }
+        SnapshotSchemas.Extents page =
+                services.peers().of(peer).extents(target.remote(), target.base(), offset);
+        page.extents().stream()
+                .filter(each -> Window.isData(each) || target.base().isPresent())
+                .forEach(extents::add);
+        listed =
+                new Mirror.Cursor(
+                        volume.id().value(),
+                        Objects.requireNonNullElse(page.next(), volume.bytes()));
+    }
+
+    private void awaitOldest(long nanos) throws InterruptedException {
+        try {
+            long took = pending.getFirst().nanos().get(nanos, TimeUnit.NANOSECONDS);
+            done = pending.removeFirst().end();
+            depth = Math.clamp(took < SLOW_NANOS ? depth + 1 : depth - 1, 1, PeerClient.READS_MAX);
+        } catch (TimeoutException _) {
+            // It continues while the worker records the progress.
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new IllegalStateException(e.getCause());
+        }
+    }
+
+    private long copy(Target target, Window window) {
+        long begun = clock.nanos();
+        byte[] data = new byte[0];
+        if (window.dataBytes() > 0) {
+            byte[] frame = services.peers().of(peer).data(target.remote(), window);
+            received.addAndGet(frame.length);
+            pacer.accept(frame.length);
+            data = window.decompress(frame);
+        }
+        List<IoRequest> writes = writes(target, window, data);
+        services.throttle()
+                .run(() ->
+                        Window.concurrently(
+                                writes,
+                                write ->
+                                        services.writes()
+                                                .submit(
+                                                        target.volume(),
+                                                        stream,
+                                                        write,
+                                                        "free some space")));
+        return clock.nanos() - begun;
+    }
+
+    /** A volume that starts empty gets no blocks of zeros, so that it stays thin. */
+    private static List<IoRequest> writes(Target target, Window window, byte[] data) {
+        VolumeId id = target.volume().id();
+        List<IoRequest> writes = new ArrayList<>();
+        int start = 0;
+        for (Extent extent : window.extents()) {
+            if (!Window.isData(extent)) {
+                writes.add(new IoRequest.Zero(id, extent.offset(), extent.length(), true));
+                continue;
+            }
+            int end = start + (int) extent.length();
+            int run = start;
+            for (int at = start; at <= end; at += Sizes.BLOCK_BYTES) {
+                if (at == end || (target.base().isEmpty() && Window.isZeroBlock(data, at))) {
+                    if (at > run) {
+                        writes.add(
+                                new IoRequest.Write(
+                                        id,
+                                        extent.offset() + run - start,
+                                        Payload.of(data).slice(run, at - run),
+                                        false));
+                    }
+                    run = at + Sizes.BLOCK_BYTES;
+                }
+            }
+            start = end;
+        }
+        return writes;
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

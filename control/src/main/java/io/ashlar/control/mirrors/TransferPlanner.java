@@ -1,0 +1,265 @@
+package io.ashlar.control.mirrors;
+
+import io.ashlar.api.MirrorSchemas.PeerAttributes;
+import io.ashlar.api.MirrorSchemas.PeerExtras;
+import io.ashlar.api.MirrorSchemas.PeerPoint;
+import io.ashlar.api.MirrorSchemas.PeerReport;
+import io.ashlar.api.MirrorSchemas.PeerSnapshot;
+import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ImportRecord;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorAttributes;
+import io.ashlar.metadata.state.MirrorIncoming;
+import io.ashlar.metadata.state.QosLimits;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what a destination receives next: the users' snapshots that it lacks, oldest first, and
+ * then the source's newest point.
+ */
+final class TransferPlanner {
+    private final ControlState state;
+    private final Mirror mirror;
+    private final PeerReport own;
+    private final PeerReport peer;
+    private final PeerDetails details;
+    private final TransferFailures failures;
+    private final PeerPoint target;
+    private final Optional<PeerPoint> common;
+    private final Map<VolumeId, SnapshotComparison> comparisons = new HashMap<>();
+
+    /** Null unless both clusters have format version 3. */
+    private final @Nullable PeerExtras extras;
+
+    TransferPlanner(
+            ControlState state,
+            Mirror mirror,
+            PeerReport own,
+            PeerReport peer,
+            PeerDetails details,
+            TransferFailures failures) {
+        this.state = state;
+        this.mirror = mirror;
+        this.own = own;
+        this.peer = peer;
+        this.details = details;
+        this.failures = failures;
+        target = peer.points().getLast();
+        common = PeerReports.common(peer, own);
+        extras = own.extras() == null ? null : peer.extras();
+    }
+
+    MirrorPlanner.Step next(UUID stream) {
+        if (mirror.transfer().filter(each -> isAvailable(each) && !givesWay(each)).isPresent()) {
+            return MirrorPlanner.Plain.RECEIVE;
+        }
+        if (PeerReports.hasNewest(own, peer)) {
+            return MirrorPlanner.Plain.WAIT;
+        }
+        SortedMap<VolumeId, Long> sizes = new TreeMap<>();
+        for (PeerVolume volume : peer.volumes()) {
+            Long bytes = target.sizes().get(volume.key());
+            if (bytes == null) {
+                continue;
+            }
+            VolumeId id = mirror.volume(volume.key()).orElse(null);
+            if (id == null) {
+                return new MirrorPlanner.CreateCopy(withFreeName(volume), bytes);
+            }
+            sizes.put(id, bytes);
+        }
+        return new MirrorPlanner.Change(
+                sizes.keySet().stream()
+                        .flatMap(id -> snapshotStep(id, stream).stream())
+                        .findFirst()
+                        .orElseGet(() -> beginPoint(sizes, stream)));
+    }
+
+    private boolean givesWay(Mirror.Transfer transfer) {
+        return mirror.extras()
+                .incoming()
+                .snapshot()
+                .map(snapshot -> failures.skips(snapshot.reference(), target.id()))
+                .orElse(
+                        !transfer.point().equals(target.id())
+                                && (mirror.extras().isStalled()
+                                        || failures.isStuck(transfer.stream())));
+    }
+
+    /** Whether the source still has all snapshots that the transfer reads. */
+    private boolean isAvailable(Mirror.Transfer transfer) {
+        MirrorIncoming incoming = mirror.extras().incoming();
+        Optional<PeerPoint> point = PeerReports.find(peer, transfer.point());
+        Optional<PeerPoint> base = transfer.base().flatMap(id -> PeerReports.find(peer, id));
+        for (var each : mirror.volumes().entrySet()) {
+            ImportRecord running = state.imports().running().get(each.getKey());
+            if (running == null) {
+                continue;
+            }
+            UUID key = each.getValue();
+            MirrorIncoming.Base other = incoming.bases().get(each.getKey());
+            boolean hasBase =
+                    other == null
+                            ? running.base() == 0 || has(base, key)
+                            : isListed(key, other.reference());
+            if (!has(point, key)
+                    || !hasBase
+                    || !incoming.snapshot().stream()
+                            .allMatch(snapshot -> isListed(key, snapshot.reference()))) {
+                return false;
+            }
+        }
+        return point.isPresent();
+    }
+
+    private static boolean has(Optional<PeerPoint> point, UUID key) {
+        return point.filter(each -> each.sizes().containsKey(key)).isPresent();
+    }
+
+    private boolean isListed(UUID key, UUID reference) {
+        return listing(key).stream()
+                .flatMap(List::stream)
+                .map(UserSnapshots::reference)
+                .anyMatch(reference::equals);
+    }
+
+    /** Empty unless snapshots are mirrored. */
+    private Optional<List<PeerSnapshot>> listing(UUID key) {
+        return Optional.ofNullable(extras == null ? null : extras.snapshotDigests().get(key))
+                .map(digest -> details.snapshots(key, digest));
+    }
+
+    private Optional<SnapshotComparison> comparison(VolumeId id) {
+        return listing(key(id))
+                .map(theirs ->
+                        comparisons.computeIfAbsent(
+                                id, _ -> new SnapshotComparison(state, mirror, id, theirs)));
+    }
+
+    private UUID key(VolumeId id) {
+        return Objects.requireNonNull(mirror.volumes().get(id));
+    }
+
+    private boolean isDescribed() {
+        return extras != null && extras.described();
+    }
+
+    /** The point gives the copy its name, and until then another volume may have it. */
+    private PeerVolume withFreeName(PeerVolume volume) {
+        Predicate<String> isTaken = name -> state.volumeNamed(name).isPresent();
+        return isDescribed() && isTaken.test(volume.name())
+                ? new PeerVolume(
+                        volume.key(),
+                        MirrorAttributes.substitute(volume.name(), isTaken),
+                        volume.chunkBytes(),
+                        volume.logicalBlockBytes(),
+                        volume.encrypted())
+                : volume;
+    }
+
+    /** The source's layer of a volume in a point; 0 if it is not known. */
+    private long layerOf(PeerPoint point, VolumeId id) {
+        return extras == null
+                ? 0
+                : extras.layers().getOrDefault(point.id(), Map.of()).getOrDefault(key(id), 0L);
+    }
+
+    private Optional<MirrorChange> snapshotStep(VolumeId id, UUID stream) {
+        return comparison(id)
+                .flatMap(comparison ->
+                        comparison
+                                .alignment()
+                                .filter(_ -> !failures.skips(key(id), target.id()))
+                                .<MirrorChange>map(alignment -> alignment)
+                                .or(() ->
+                                        comparison
+                                                .missing(layerOf(target, id))
+                                                .filter(each ->
+                                                        !failures.skips(
+                                                                UserSnapshots.reference(each),
+                                                                target.id()))
+                                                .findFirst()
+                                                .map(snapshot ->
+                                                        begin(
+                                                                new TreeMap<>(
+                                                                        Map.of(
+                                                                                id,
+                                                                                snapshot.bytes())),
+                                                                stream,
+                                                                Optional.of(snapshot),
+                                                                Collections.emptySortedMap()))));
+    }
+
+    private MirrorChange beginPoint(SortedMap<VolumeId, Long> sizes, UUID stream) {
+        SortedMap<VolumeId, MirrorAttributes> attributes = new TreeMap<>();
+        for (PeerAttributes each :
+                isDescribed() ? details.attributes(target.id()) : List.<PeerAttributes>of()) {
+            var limits = new QosLimits(each.iops(), each.bytesPerSecond(), each.burstSeconds());
+            mirror.volume(each.key())
+                    .filter(sizes::containsKey)
+                    .ifPresent(id ->
+                            attributes.put(
+                                    id, new MirrorAttributes(each.name(), each.labels(), limits)));
+        }
+        return begin(sizes, stream, Optional.empty(), attributes);
+    }
+
+    private MirrorChange begin(
+            SortedMap<VolumeId, Long> sizes,
+            UUID stream,
+            Optional<PeerSnapshot> snapshot,
+            SortedMap<VolumeId, MirrorAttributes> attributes) {
+        Optional<PeerPoint> ownCommon = common.flatMap(point -> PeerReports.find(own, point.id()));
+        SortedSet<VolumeId> incremental = new TreeSet<>();
+        SortedMap<VolumeId, MirrorIncoming.Base> bases = new TreeMap<>();
+        sizes.forEach((id, bytes) -> {
+            long layer = snapshot.map(PeerSnapshot::layer).orElse(layerOf(target, id));
+            Optional<PeerPoint> point =
+                    common.filter(each ->
+                            has(common, key(id))
+                                    && layerOf(each, id) <= layer
+                                    && ownCommon
+                                            .map(copy -> copy.sizes().get(key(id)))
+                                            .filter(former -> former <= bytes)
+                                            .isPresent());
+            comparison(id)
+                    .flatMap(each ->
+                            each.base(
+                                    layer, bytes, point.map(base -> layerOf(base, id)).orElse(0L)))
+                    .ifPresent(base -> bases.put(id, base));
+            if (point.isPresent() || bases.containsKey(id)) {
+                incremental.add(id);
+            }
+        });
+        var begin =
+                new MirrorChange.Begin(
+                        new Mirror.Transfer(
+                                stream,
+                                target.id(),
+                                target.millis(),
+                                common.map(PeerPoint::id),
+                                Mirror.Cursor.START),
+                        sizes,
+                        incremental);
+        return extras == null
+                ? begin
+                : new MirrorChange.BeginWith(
+                        begin,
+                        new MirrorIncoming(attributes, snapshot.map(UserSnapshots::record), bases));
+    }
+}

@@ -1,0 +1,77 @@
+package io.ashlar.control.projects;
+
+import io.ashlar.api.ProjectSchemas;
+import io.ashlar.common.InitiatorName;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.views.ProjectViews;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ProjectAmounts;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Requests about projects. A project's token sees only its own. */
+public final class ProjectOperations {
+    private final ControlAccess control;
+
+    public ProjectOperations(ControlAccess control) {
+        this.control = control;
+    }
+
+    public List<ProjectSchemas.Project> list() {
+        control.current();
+        return ProjectViews.visible(control.unfiltered());
+    }
+
+    public ProjectSchemas.Project show(String name) {
+        return list().stream()
+                .filter(project -> project.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> notFound(name));
+    }
+
+    public static ControlException notFound(String name) {
+        return ControlException.notFound(
+                "there is no project '" + name + "'",
+                "list the projects with 'ashlar project list'");
+    }
+
+    public ProjectSchemas.Project create(ProjectSchemas.CreateProject request) {
+        String name = request.name();
+        if (name == null) {
+            throw ControlException.invalid("'name' is missing", "give the project a name");
+        }
+        var quotas =
+                Objects.requireNonNullElse(
+                        request.quotas(), new ProjectSchemas.Quotas(null, null, null, null));
+        control.submit(new Command.CreateProject(name, amounts(quotas)));
+        return show(name);
+    }
+
+    public void delete(String name) {
+        control.submit(new Command.DeleteProject(name));
+    }
+
+    public ProjectSchemas.Project setQuotas(String name, ProjectSchemas.Quotas quotas) {
+        control.submit(new Command.SetQuotas(name, amounts(quotas)));
+        return show(name);
+    }
+
+    public ProjectSchemas.Project assign(String name, String host, boolean isMember) {
+        control.submit(new Command.AssignHost(name, InitiatorName.parse(host), isMember));
+        return show(name);
+    }
+
+    private static ProjectAmounts amounts(ProjectSchemas.Quotas quotas) {
+        return new ProjectAmounts(
+                limit(quotas.bytes()),
+                limit(quotas.volumes()),
+                limit(quotas.snapshots()),
+                limit(quotas.hosts()));
+    }
+
+    private static long limit(@Nullable Long quota) {
+        return quota == null ? ProjectAmounts.UNLIMITED : quota;
+    }
+}

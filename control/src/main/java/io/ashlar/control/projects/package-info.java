@@ -1,0 +1,5 @@
+/** Projects and their quotas. */
+@NullMarked
+package io.ashlar.control.projects;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,133 @@
+package io.ashlar.control.snapshots;
+
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.common.ProcessId;
+import io.ashlar.control.core.Barriers;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Creation;
+import io.ashlar.control.core.Labels;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.volumes.AnyHostLun;
+import io.ashlar.control.volumes.VolumeOperations;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Requests that clone a snapshot, or a volume as it is now. */
+public final class CloneOperations {
+    /**
+     * @param layer the snapshot's, or 0 for the volume itself
+     * @param origin the snapshot's id, or the volume's identity
+     */
+    private record Source(VolumeRecord volume, long layer, UUID origin) {}
+
+    /**
+     * A validated request.
+     *
+     * @param bytes 0 for the source's size
+     */
+    private record Wanted(String name, long bytes, AnyHostLun lun, Labels labels) {}
+
+    private final ControlAccess control;
+    private final VolumeOperations volumes;
+    private final Barriers barriers;
+
+    public CloneOperations(ControlAccess control, VolumeOperations volumes, Barriers barriers) {
+        this.control = control;
+        this.volumes = volumes;
+        this.barriers = barriers;
+    }
+
+    public Creation.Result<VolumeSchemas.Volume> clone(
+            String volume, @Nullable String snapshot, SnapshotSchemas.CloneVolume request) {
+        String name = request.name();
+        if (name == null) {
+            throw ControlException.invalid("'name' is missing", "name the new volume");
+        }
+        boolean hasSize = request.size() != null || request.bytes() != null;
+        Wanted wanted =
+                new Wanted(
+                        name,
+                        hasSize ? VolumeOperations.bytes(request.size(), request.bytes()) : 0,
+                        AnyHostLun.of(request.anyHost(), request.lun()),
+                        Labels.ofNew(request.labels()));
+        return Creation.run(
+                request.existOk(),
+                () -> existing(wanted, volume, snapshot),
+                () -> create(wanted, volume, snapshot));
+    }
+
+    private static Source source(ControlState state, String volume, @Nullable String snapshot) {
+        if (snapshot == null) {
+            VolumeRecord live = Lookup.volume(state, volume);
+            return new Source(live, 0, live.identity());
+        }
+        VolumeRecord of = Lookup.withSnapshots(state, volume);
+        SnapshotRecord record = Lookup.snapshot(state, of, snapshot);
+        return new Source(of, record.layer(), Lookup.snapshotId(state, of, record));
+    }
+
+    /** A source that is given by its id need not exist any more. */
+    private Optional<VolumeSchemas.Volume> existing(
+            Wanted wanted, String volume, @Nullable String snapshot) {
+        ControlState state = control.current();
+        VolumeRecord clone = state.volumeNamed(wanted.name()).orElse(null);
+        if (clone == null) {
+            return Optional.empty();
+        }
+        UUID origin =
+                Lookup.idIn(snapshot == null ? volume : snapshot)
+                        .orElseGet(() -> source(state, volume, snapshot).origin());
+        new Creation()
+                .compare("its source", clone.traits().origin().equals(Optional.of(origin)))
+                .compare("size", wanted.bytes() == 0 || wanted.bytes() == clone.bytes())
+                .compare("its LUN for every host", wanted.lun().isMetBy(clone))
+                .compare("labels", wanted.labels().areIn(clone.traits().labels()))
+                .requireMatch("volume " + wanted.name());
+        return Optional.of(volumes.show(wanted.name()));
+    }
+
+    private VolumeSchemas.Volume create(Wanted wanted, String volume, @Nullable String snapshot) {
+        ControlState state = control.current();
+        Source source = source(state, volume, snapshot);
+        var id = source.volume().id();
+        ProcessId owner = volumes.owner(state);
+        LongFunction<Command.CreateClone> command =
+                accessEpoch ->
+                        new Command.CreateClone(
+                                wanted.name(),
+                                id,
+                                source.layer(),
+                                accessEpoch,
+                                source.origin(),
+                                wanted.bytes(),
+                                owner,
+                                wanted.lun().fixed(),
+                                wanted.lun().isAutomatic(),
+                                wanted.labels().set());
+        if (snapshot == null) {
+            barriers.change(
+                    List.of(source.volume()), held -> command.apply(held.getOrDefault(id, 0L)));
+        } else if (state.versions().active() >= command.apply(0).formatVersion()
+                || wanted.bytes() != 0
+                || !wanted.labels().set().isEmpty()) {
+            control.submit(command.apply(0));
+        } else {
+            int lun = wanted.lun().fixed();
+            control.submit(
+                    wanted.lun()
+                            .assign(
+                                    new Command.CloneVolume(
+                                            wanted.name(), id, source.layer(), owner, lun)));
+        }
+        return volumes.show(wanted.name());
+    }
+}

@@ -1,0 +1,86 @@
+package io.ashlar.control.snapshots;
+
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.SnapshotSchedule;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+
+/** Requests about snapshot schedules. */
+public final class ScheduleOperations {
+    private final ControlAccess control;
+
+    public ScheduleOperations(ControlAccess control) {
+        this.control = control;
+    }
+
+    public List<SnapshotSchemas.Schedule> list() {
+        ControlState state = control.current();
+        return state.schedules().values().stream().map(each -> view(state, each)).toList();
+    }
+
+    private SnapshotSchemas.Schedule view(ControlState state, SnapshotSchedule schedule) {
+        long next = schedule.due(control.env().millis()) + schedule.everySeconds() * 1000;
+        return new SnapshotSchemas.Schedule(
+                schedule.name(),
+                schedule.volumes().stream()
+                        .map(state.volumes()::get)
+                        .filter(Objects::nonNull)
+                        .map(VolumeRecord::name)
+                        .toList(),
+                schedule.everySeconds(),
+                schedule.atSeconds(),
+                schedule.keep(),
+                Instant.ofEpochMilli(schedule.doneMillis()).toString(),
+                Instant.ofEpochMilli(next).toString(),
+                surplus(state, schedule));
+    }
+
+    private static int surplus(ControlState state, SnapshotSchedule schedule) {
+        return (int)
+                schedule.volumes().stream()
+                        .map(state.volumes()::get)
+                        .filter(Objects::nonNull)
+                        .flatMap(volume -> schedule.surplus(volume).stream())
+                        .filter(snapshot -> !snapshot.isProtected())
+                        .count();
+    }
+
+    /** Creates or replaces a schedule; its first snapshot is taken at the next due time. */
+    public SnapshotSchemas.Schedule set(String name, SnapshotSchemas.SetSchedule wanted) {
+        List<String> volumes = wanted.volumes();
+        Long every = wanted.everySeconds();
+        Integer keep = wanted.keep();
+        if (volumes == null || every == null || keep == null) {
+            throw ControlException.invalid(
+                    "'volumes', 'everySeconds' or 'keep' is missing", "give all three");
+        }
+        ControlState state = control.current();
+        TreeSet<VolumeId> ids = new TreeSet<>();
+        volumes.forEach(volume -> ids.add(Lookup.volume(state, volume).id()));
+        long at = wanted.atSeconds() == null ? 0 : wanted.atSeconds();
+        SnapshotSchedule schedule = new SnapshotSchedule(name, ids, every, at, keep, 0);
+        long done = every > 0 ? schedule.due(control.env().millis()) : 0;
+        control.submit(
+                new Command.SetSchedule(new SnapshotSchedule(name, ids, every, at, keep, done)));
+        ControlState made = control.newest();
+        SnapshotSchedule set = made.schedules().get(name);
+        if (set == null) {
+            throw ControlException.notFound(
+                    "schedule '" + name + "' was deleted meanwhile", "make it again");
+        }
+        return view(made, set);
+    }
+
+    public void delete(String name) {
+        control.submit(new Command.DeleteSchedule(name));
+    }
+}

@@ -1,0 +1,286 @@
+package io.ashlar.control.snapshots;
+
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.Barriers;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Creation;
+import io.ashlar.control.core.Labels;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Requests about snapshots. */
+public final class SnapshotOperations {
+    static final String SAFETY_PREFIX = "before-rollback-";
+    private static final DateTimeFormatter SAFETY_NAME =
+            DateTimeFormatter.ofPattern("'" + SAFETY_PREFIX + "'yyyyMMdd-HHmmss.SSS", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+
+    /** A snapshot with its volume and the state that it was read from. */
+    private record Found(ControlState state, VolumeRecord volume, SnapshotRecord snapshot) {
+        SnapshotSchemas.Snapshot view() {
+            return SnapshotOperations.view(state, volume, snapshot);
+        }
+    }
+
+    private final ControlAccess control;
+    private final Barriers barriers;
+
+    public SnapshotOperations(ControlAccess control, Barriers barriers) {
+        this.control = control;
+        this.barriers = barriers;
+    }
+
+    /** All snapshots, by volume and age, or those of one volume. */
+    public List<SnapshotSchemas.Snapshot> list(
+            @Nullable String wanted,
+            @Nullable String labels,
+            @Nullable String name,
+            @Nullable String id) {
+        ControlState state = control.current();
+
+        List<VolumeRecord> of =
+                wanted == null
+                        ? state.volumes().values().stream().filter(v -> !v.isInTrash()).toList()
+                        : List.of(Lookup.withSnapshots(state, wanted));
+        return of.stream()
+                .flatMap(v ->
+                        v.layers().snapshots().values().stream()
+                                .filter(s -> name == null || name.equals(s.name()))
+                                .filter(s -> Labels.match(s.labels(), labels))
+                                .filter(s ->
+                                        id == null
+                                                || id.equalsIgnoreCase(
+                                                        Lookup.snapshotId(state, v, s).toString()))
+                                .map(s -> view(state, v, s)))
+                .toList();
+    }
+
+    private static SnapshotSchemas.Snapshot view(
+            ControlState state, VolumeRecord volume, SnapshotRecord snapshot) {
+        return new SnapshotSchemas.Snapshot(
+                Lookup.reference(volume),
+                snapshot.name(),
+                Lookup.snapshotId(state, volume, snapshot),
+                snapshot.bytes(),
+                Instant.ofEpochMilli(snapshot.millis()).truncatedTo(ChronoUnit.MILLIS).toString(),
+                snapshot.isProtected(),
+                state.clonesOf(volume.id(), snapshot.layer()).stream()
+                        .map(Lookup::reference)
+                        .toList(),
+                null,
+                volume.identity(),
+                snapshot.labels());
+    }
+
+    public SnapshotSchemas.Snapshot show(String volume, String name) {
+        return find(volume, name).view();
+    }
+
+    private Found find(String volumeName, String name) {
+        return in(control.current(), volumeName, name);
+    }
+
+    private static Found in(ControlState state, String volumeName, String name) {
+        VolumeRecord volume = Lookup.withSnapshots(state, volumeName);
+        return new Found(state, volume, Lookup.snapshot(state, volume, name));
+    }
+
+    public Creation.Result<List<SnapshotSchemas.Snapshot>> createOrFind(
+            SnapshotSchemas.CreateSnapshot request) {
+        return Creation.run(request.existOk(), () -> existing(request), () -> create(request));
+    }
+
+    /** Snapshots of several volumes match only if they were taken together. */
+    private Optional<List<SnapshotSchemas.Snapshot>> existing(
+            SnapshotSchemas.CreateSnapshot request) {
+        String name = request.name();
+        List<String> volumes = request.volumes();
+        if (name == null || volumes == null || volumes.stream().anyMatch(Objects::isNull)) {
+            return Optional.empty();
+        }
+        ControlState state = control.current();
+        List<Found> found = new ArrayList<>();
+        for (String each : volumes) {
+            VolumeRecord volume = Lookup.withSnapshots(state, each);
+            volume.layers()
+                    .snapshotNamed(name)
+                    .ifPresent(snapshot -> found.add(new Found(state, volume, snapshot)));
+        }
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        Labels labels = Labels.ofNew(request.labels());
+        long times = found.stream().map(each -> each.snapshot().millis()).distinct().count();
+        new Creation()
+                .compare("its volumes", found.size() == volumes.size() && times == 1)
+                .compare(
+                        "labels",
+                        found.stream().allMatch(each -> labels.areIn(each.snapshot().labels())))
+                .requireMatch("snapshot " + name);
+        return Optional.of(found.stream().map(Found::view).toList());
+    }
+
+    /** Snapshots all named volumes atomically. */
+    List<SnapshotSchemas.Snapshot> create(SnapshotSchemas.CreateSnapshot request) {
+        String name = request.name();
+        if (name == null || request.volumes() == null || request.volumes().isEmpty()) {
+            throw ControlException.invalid(
+                    name == null ? "'name' is missing" : "'volumes' is missing",
+                    "name the snapshot, and one volume or more");
+        }
+        ControlState near = control.newest();
+        boolean isKnown = request.volumes().stream().allMatch(v -> near.volumeNamed(v).isPresent());
+        ControlState state = isKnown ? near : control.current();
+        List<VolumeRecord> of =
+                request.volumes().stream().map(v -> Lookup.volume(state, v)).toList();
+        long millis = control.env().millis();
+        if (of.stream().map(VolumeRecord::id).distinct().count() < of.size()) {
+            throw ControlException.invalid(
+                    "a volume is named twice in " + request.volumes(), "name each once");
+        }
+        Labels labels = Labels.ofNew(request.labels());
+        ControlState made =
+                barriers.change(
+                        of, held -> labels.applyTo(Command.TakeSnapshots.at(held, name, millis)));
+        if (!haveTheirNames(made, of)) {
+            // The local view missed a rename through another node.
+            of.forEach(volume -> delete(made, volume.id(), name));
+            throw ControlException.conflict(
+                    "stale",
+                    "one of " + request.volumes() + " was renamed meanwhile",
+                    "look at 'ashlar volume list', and take the snapshot again");
+        }
+        return of.stream().map(volume -> in(made, volume.name(), name).view()).toList();
+    }
+
+    private static boolean haveTheirNames(ControlState state, List<VolumeRecord> volumes) {
+        return volumes.stream()
+                .allMatch(volume ->
+                        state.volumeNamed(volume.name())
+                                .filter(now -> now.id().equals(volume.id()))
+                                .isPresent());
+    }
+
+    private void delete(ControlState state, VolumeId id, String name) {
+        VolumeRecord volume = state.volumes().get(id);
+        if (volume != null) {
+            volume.layers()
+                    .snapshotNamed(name)
+                    .ifPresent(snapshot ->
+                            control.submit(new Command.DeleteSnapshot(id, snapshot.layer())));
+        }
+    }
+
+    /** Renames a snapshot, or changes its protection. */
+    public SnapshotSchemas.Snapshot change(
+            String volume, String name, SnapshotSchemas.ChangeSnapshot request) {
+        Found found = find(volume, name);
+        SnapshotRecord snapshot = found.snapshot();
+        control.submit(
+                new Command.ChangeSnapshot(
+                        found.volume().id(),
+                        snapshot.layer(),
+                        Optional.ofNullable(request.name()),
+                        Optional.ofNullable(request.isProtected())));
+        return show(volume, request.name() == null ? name : request.name());
+    }
+
+    /** Deletes a snapshot; its space is reclaimed in the background. */
+    public void delete(String volume, String name, boolean isDeferred) {
+        Found found = find(volume, name);
+        VolumeId id = found.volume().id();
+        long layer = found.snapshot().layer();
+        control.submit(
+                isDeferred
+                        ? new Command.DeferSnapshotDeletion(id, layer)
+                        : new Command.DeleteSnapshot(id, layer));
+    }
+
+    /** Sets labels, and removes those that are null. */
+    public SnapshotSchemas.Snapshot label(
+            String volume, String name, VolumeSchemas.LabelVolume request) {
+        Labels labels = Labels.ofChange(request.labels());
+        Found found = find(volume, name);
+        control.submit(
+                new Command.LabelSnapshot(
+                        found.volume().id(),
+                        found.snapshot().layer(),
+                        labels.set(),
+                        labels.removed()));
+        return show(volume, name);
+    }
+
+    /**
+     * Rolls a volume back; returns the snapshot of its former contents, or the target if they are
+     * discarded.
+     */
+    public SnapshotSchemas.Snapshot rollBack(
+            String volume, String name, SnapshotSchemas.RollBack request) {
+        Found found = find(volume, name);
+        VolumeRecord record = Lookup.volume(found.state(), volume);
+        long layer = found.snapshot().layer();
+        if (Boolean.TRUE.equals(request.discard())) {
+            if (request.keep() != null) {
+                throw ControlException.invalid(
+                        "both 'keep' and 'discard' are given", "give one of them");
+            }
+            barriers.change(
+                    List.of(record),
+                    held ->
+                            new Command.Revert(
+                                    record.id(), held.getOrDefault(record.id(), 0L), layer));
+            return found.view();
+        }
+        long millis = control.env().millis();
+        String keep =
+                request.keep() == null
+                        ? SAFETY_NAME.format(Instant.ofEpochMilli(millis))
+                        : request.keep();
+        ControlState after =
+                barriers.change(
+                        List.of(record),
+                        held ->
+                                new Command.RollBack(
+                                        record.id(),
+                                        held.getOrDefault(record.id(), 0L),
+                                        layer,
+                                        keep,
+                                        millis));
+        return in(after, volume, keep).view();
+    }
+
+    /** Rolls a volume back to the newest snapshot of what its hosts saw at a given time. */
+    public SnapshotSchemas.Rewound rewind(String name, SnapshotSchemas.Rewind request) {
+        Instant to;
+        try {
+            to = Instant.parse(request.to() == null ? "" : request.to());
+        } catch (DateTimeParseException e) {
+            throw ControlException.invalid(
+                    "'to' is not a time: " + request.to(),
+                    "write for example 2026-12-17T10:00:00Z");
+        }
+        ControlState state = control.current();
+        SnapshotRecord newest = RewindTarget.snapshot(Lookup.volume(state, name), to);
+        String kept =
+                rollBack(name, newest.name(), new SnapshotSchemas.RollBack(null, null)).name();
+        return new SnapshotSchemas.Rewound(
+                newest.name(), Instant.ofEpochMilli(newest.millis()).toString(), kept);
+    }
+}

@@ -1,0 +1,418 @@
+package io.ashlar.control.views;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.ClusterSchemas.Health;
+import io.ashlar.api.HostSchemas;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.common.Naa;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.crypt.SealedNvmeKeys;
+import io.ashlar.metadata.planning.Obstacle;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Durability;
+import io.ashlar.metadata.state.HostGroup;
+import io.ashlar.metadata.state.HostRecord;
+import io.ashlar.metadata.state.ImportRecord;
+import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.NodeRecord.AdminState;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.QosLimits;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Builds API objects from one control state and the nodes' reports. One instance per request. */
+public final class ClusterViews {
+    public static final String REPLICATED = "replicated";
+
+    private final ControlState state;
+    private final Map<NodeId, NodeSchemas.Local> answers;
+    private final Set<NodeId> voters;
+    private final HealthRules health;
+
+    /** Lazy indexes, so that a list does not scan all mappings for each item. */
+    private @Nullable Map<String, List<HostSchemas.Mapping>> mappingsByVolume;
+
+    private @Nullable Map<String, List<HostSchemas.Mapping>> mappingsByHost;
+
+    /**
+     * @param voters the nodes that vote in the control plane
+     */
+    public ClusterViews(
+            ControlState state, Map<NodeId, NodeSchemas.Local> answers, Set<NodeId> voters) {
+        this(state, answers, voters, Set.of());
+    }
+
+    /**
+     * @param heard see {@link HealthRules}
+     */
+    public ClusterViews(
+            ControlState state,
+            Map<NodeId, NodeSchemas.Local> answers,
+            Set<NodeId> voters,
+            Set<NodeId> heard) {
+        this.state = state;
+        this.voters = voters;
+        this.answers = answers;
+        this.health = new HealthRules(state, answers, heard);
+    }
+
+    public List<NodeSchemas.Node> nodes() {
+        return state.nodes().values().stream().map(this::node).toList();
+    }
+
+    public NodeSchemas.Node node(NodeRecord node) {
+        NodeSchemas.Local answer = answers.get(node.id());
+        boolean up = health.isUp(node);
+        int primaries = 0;
+        int replicas = 0;
+        int planned = 0;
+        int leaving = 0;
+        for (PgConfig group : state.placementGroups().values()) {
+            primaries += group.primary().equals(node.id()) ? 1 : 0;
+            boolean holds = group.members().containsKey(node.id());
+            boolean ought = group.targets().contains(node.id());
+            replicas += holds ? 1 : 0;
+            planned += ought ? 1 : 0;
+            leaving += holds && !ought ? 1 : 0;
+        }
+        long volumes =
+                state.volumes().values().stream()
+                        .filter(v -> v.owner().node().equals(node.id()))
+                        .count();
+        NodeRecord.Addresses a = node.addresses();
+        List<NodeSchemas.Device> devices =
+                up && answer != null
+                        ? answer.devices()
+                        : node.devices().stream().map(d -> unknown(d.value())).toList();
+        return new NodeSchemas.Node(
+                node.id().value(),
+                up,
+                up && (answer == null || health.isFit(node)),
+                up && answer != null && answer.leader(),
+                HealthRules.hex(node.incarnation()),
+                node.failureDomain(),
+                node.weight(),
+                voters.contains(node.id())
+                        && (answer == null || !Boolean.FALSE.equals(answer.canVote())),
+                node.adminState().name(),
+                node.settings().heir().map(NodeId::value).orElse(null),
+                new NodeSchemas.Addresses(
+                        a.iscsi(),
+                        a.data(),
+                        a.liveness(),
+                        a.raft(),
+                        a.api(),
+                        a.nvme().isEmpty() ? null : a.nvme(),
+                        a.iscsiPortals(),
+                        a.nvmePortals(),
+                        a.nvmeRdmaPortals()),
+                primaries,
+                replicas,
+                (int) volumes,
+                planned,
+                leaving,
+                obstacle(node),
+                devices,
+                up && answer != null ? answer.links() : null,
+                UpgradeViews.build(state, node.id()));
+    }
+
+    private @Nullable String obstacle(NodeRecord node) {
+        String obstacle =
+                node.adminState() == AdminState.DRAINING
+                        ? Obstacle.of(state, node.id(), health::isUp)
+                        : null;
+        return obstacle == null ? null : obstacle + ", or uncordon this one";
+    }
+
+    private static NodeSchemas.Device unknown(UUID id) {
+        return new NodeSchemas.Device(
+                id, null, null, null, null, null, null, null, null, null, null, null, null);
+    }
+
+    public List<VolumeSchemas.Pool> pools() {
+        return state.pools().values().stream()
+                .map(pool ->
+                        new VolumeSchemas.Pool(
+                                pool.id(),
+                                pool.name(),
+                                pool.pgCount(),
+                                pool.replicas(),
+                                pool.inSyncMin(),
+                                pool.inSyncMinWanted() > pool.inSyncMin()
+                                        ? pool.inSyncMinWanted()
+                                        : null,
+                                pool.compression().text(),
+                                (int)
+                                        state.volumes().values().stream()
+                                                .filter(v ->
+                                                        v.pool() == pool.id() && !v.isTrashed())
+                                                .filter(this::isNoView)
+                                                .count(),
+                                qosIfAny(state.qos().ofPool(pool.id()))))
+                .toList();
+    }
+
+    public List<NodeSchemas.Group> groupList() {
+        return state.placementGroups().values().stream()
+                .map(group -> {
+                    HealthRules.Verdict verdict = health.of(group);
+                    return new NodeSchemas.Group(
+                            group.id().toString(),
+                            verdict.health(),
+                            verdict.reason(),
+                            group.epoch(),
+                            group.primary().value(),
+                            group.members().keySet().stream().map(NodeId::value).toList(),
+                            group.targets().stream().map(NodeId::value).toList());
+                })
+                .toList();
+    }
+
+    public ClusterSchemas.Groups groups() {
+        return count(state.placementGroups().values());
+    }
+
+    public SortedMap<String, ClusterSchemas.Groups> groupsByPool() {
+        Map<Integer, List<PgConfig>> groups =
+                state.placementGroups().values().stream()
+                        .collect(Collectors.groupingBy(group -> group.id().pool()));
+        SortedMap<String, ClusterSchemas.Groups> counts = new TreeMap<>();
+        for (Pool pool : state.pools().values()) {
+            counts.put(pool.name(), count(groups.getOrDefault(pool.id(), List.of())));
+        }
+        return counts;
+    }
+
+    private ClusterSchemas.Groups count(Collection<PgConfig> groups) {
+        int[] counts = new int[Health.values().length];
+        SortedMap<String, Integer> reasons = new TreeMap<>();
+        for (PgConfig group : groups) {
+            HealthRules.Verdict verdict = health.of(group);
+            counts[verdict.health().ordinal()]++;
+            if (verdict.reason() != null) {
+                reasons.merge(verdict.reason(), 1, Integer::sum);
+            }
+        }
+        return new ClusterSchemas.Groups(groups.size(), counts[0], counts[1], counts[2], reasons);
+    }
+
+    public ClusterSchemas.Space space() {
+        long capacity = 0;
+        long used = 0;
+        for (NodeSchemas.Local answer : answers.values()) {
+            for (NodeSchemas.Device device : answer.devices()) {
+                capacity += device.capacityBytes() == null ? 0 : device.capacityBytes();
+                used += device.usedBytes() == null ? 0 : device.usedBytes();
+            }
+        }
+        return new ClusterSchemas.Space(capacity, used);
+    }
+
+    public List<VolumeSchemas.Volume> volumes() {
+        return state.volumes().values().stream()
+                .filter(v -> !v.isTrashed())
+                .filter(this::isNoView)
+                .map(v -> volume(v, null))
+                .toList();
+    }
+
+    /**
+     * @param refused see {@link VolumeSchemas.Volume}
+     */
+    public VolumeSchemas.Volume volume(VolumeRecord volume, @Nullable Long refused) {
+        Pool pool = state.pools().get(volume.pool());
+        int pgCount = pool == null ? 0 : pool.pgCount();
+        long chunks = volume.chunkCount();
+        SortedMap<Integer, Long> primaries = new TreeMap<>();
+        Health worst = Health.HEALTHY;
+        // Chunks are striped round-robin, so the first chunk in each group is representative.
+        for (long chunk = 0; pool != null && chunk < Math.min(chunks, pgCount); chunk++) {
+            PgId id = volume.placementGroup(chunk, pool);
+            PgConfig group = state.placementGroups().get(id);
+            if (group != null) {
+                long there = (chunks - chunk + pgCount - 1) / pgCount;
+                primaries.merge(group.primary().value(), there, Long::sum);
+                worst = HealthRules.worse(worst, health.of(group).health());
+            }
+        }
+        return new VolumeSchemas.Volume(
+                volume.id().value(),
+                volume.name(),
+                pool == null ? "" : pool.name(),
+                volume.bytes(),
+                volume.chunkBytes(),
+                volume.logicalBlockBytes(),
+                volume.identity(),
+                worst,
+                volume.owner().node().value(),
+                volume.accessEpoch(),
+                volume.anyHostLun() < 0 ? null : volume.anyHostLun(),
+                flag(state.mappingBook().modeOf(volume.id(), MappingTarget.ANY_HOST).isReadOnly()),
+                mappingsByVolume().getOrDefault(volume.name(), List.of()),
+                chunks,
+                primaries,
+                refused,
+                ReservationViews.of(volume.reservations()),
+                volume.traits().labels(),
+                qosIfAny(state.qos().of(volume.id())),
+                imported(volume),
+                standbyOf(volume),
+                volume.key().isPresent() ? true : null,
+                volume.traits().durability() == Durability.REPLICATED ? REPLICATED : null,
+                ReservationViews.protector(volume.reservations().protection()),
+                null,
+                volume.traits().origin().orElse(null),
+                HexFormat.of().formatHex(Naa.of(volume.identity())));
+    }
+
+    private boolean isNoView(VolumeRecord volume) {
+        return !state.mappingBook().snapshotViews().containsKey(volume.id());
+    }
+
+    private @Nullable String standbyOf(VolumeRecord volume) {
+        Mirror mirror = state.mirrors().byVolume().get(volume.id());
+        return mirror == null || mirror.role() == Mirror.Role.SOURCE ? null : mirror.name();
+    }
+
+    private @Nullable Long imported(VolumeRecord volume) {
+        ImportRecord running = state.imports().running().get(volume.id());
+        return running == null || standbyOf(volume) != null
+                ? null
+                : running.isChecked() ? running.position() : 0;
+    }
+
+    public List<HostSchemas.Mapping> mappings() {
+        return state.mappings().values().stream()
+                .flatMap(ofHost -> ofHost.values().stream())
+                .map(this::mapping)
+                .toList();
+    }
+
+    private HostSchemas.Mapping mapping(Mapping mapping) {
+        MappingMode mode = state.mappingBook().modeOf(mapping.volume(), MappingTarget.of(mapping));
+        return new HostSchemas.Mapping(
+                mapping.host(),
+                nameOf(mapping.volume()),
+                mapping.lun(),
+                mapping.group().orElse(null),
+                flag(mode.isReadOnly()),
+                flag(mode.isExclusive()));
+    }
+
+    /** A flag that is absent from the JSON unless it is set. */
+    public static @Nullable Boolean flag(boolean isSet) {
+        return isSet ? true : null;
+    }
+
+    private Map<String, List<HostSchemas.Mapping>> mappingsByVolume() {
+        if (mappingsByVolume == null) {
+            mappingsByVolume =
+                    mappings().stream().collect(Collectors.groupingBy(HostSchemas.Mapping::volume));
+        }
+        return mappingsByVolume;
+    }
+
+    private Map<String, List<HostSchemas.Mapping>> mappingsByHost() {
+        if (mappingsByHost == null) {
+            mappingsByHost =
+                    mappings().stream().collect(Collectors.groupingBy(HostSchemas.Mapping::host));
+        }
+        return mappingsByHost;
+    }
+
+    private String nameOf(io.ashlar.common.VolumeId id) {
+        VolumeRecord volume = state.volumes().get(id);
+        return volume == null ? id.toString() : volume.name();
+    }
+
+    public List<HostSchemas.HostGroup> hostGroups() {
+        return state.hostGroups().values().stream().map(this::hostGroup).toList();
+    }
+
+    public HostSchemas.HostGroup hostGroup(HostGroup group) {
+        List<HostSchemas.GroupMapping> mappings = new ArrayList<>();
+        group.volumes()
+                .forEach((lun, volume) -> {
+                    MappingMode mode =
+                            state.mappingBook().modeOf(volume, MappingTarget.group(group.name()));
+                    mappings.add(
+                            new HostSchemas.GroupMapping(
+                                    nameOf(volume),
+                                    lun,
+                                    flag(mode.isReadOnly()),
+                                    flag(mode.isExclusive())));
+                });
+        return new HostSchemas.HostGroup(group.name(), List.copyOf(group.hosts()), mappings);
+    }
+
+    public List<HostSchemas.Host> hosts() {
+        return state.hosts().keySet().stream().map(this::host).toList();
+    }
+
+    private HostSchemas.Chap chap(String name) {
+        HostRecord host = state.hosts().get(name);
+        if (host == null || !host.hasSecrets()) {
+            return HostSchemas.Chap.NONE;
+        }
+        return host.isMutual() ? HostSchemas.Chap.MUTUAL : HostSchemas.Chap.ONE_WAY;
+    }
+
+    private static HostSchemas.Chap dhchap(SealedNvmeKeys keys) {
+        if (keys.host().isEmpty()) {
+            return HostSchemas.Chap.NONE;
+        }
+        return keys.controller().isPresent() ? HostSchemas.Chap.MUTUAL : HostSchemas.Chap.ONE_WAY;
+    }
+
+    public HostSchemas.Host host(String name) {
+        HostRecord host = state.hosts().get(name);
+        SealedNvmeKeys keys = host == null ? SealedNvmeKeys.NONE : host.nvme();
+        return new HostSchemas.Host(
+                name,
+                chap(name),
+                mappingsByHost().getOrDefault(name, List.of()),
+                state.nqns().entrySet().stream()
+                        .filter(nqn -> nqn.getValue().equals(name))
+                        .map(Map.Entry::getKey)
+                        .toList(),
+                dhchap(keys),
+                keys.tls().isPresent(),
+                flag(state.mappingBook().fencedHosts().contains(name)),
+                state.projects().hosts().get(name));
+    }
+
+    /** Views that need no health data, and so query no nodes. */
+    public static ClusterViews plain(ControlState state) {
+        return new ClusterViews(state, Map.of(), Set.of());
+    }
+
+    /** Null if nothing is limited. */
+    public static VolumeSchemas.@Nullable Qos qosIfAny(QosLimits limits) {
+        return limits.isNone() ? null : qos(limits);
+    }
+
+    public static VolumeSchemas.Qos qos(QosLimits limits) {
+        return new VolumeSchemas.Qos(
+                limits.iops() == 0 ? null : limits.iops(),
+                limits.bytesPerSecond() == 0 ? null : limits.bytesPerSecond(),
+                limits.burstSeconds() == 0 ? null : limits.burstSeconds());
+    }
+}

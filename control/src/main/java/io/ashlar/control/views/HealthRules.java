@@ -1,0 +1,145 @@
+package io.ashlar.control.views;
+
+import io.ashlar.api.ClusterSchemas.Health;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Member;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Pool;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the health of nodes and placement groups from the control state and the nodes' reports.
+ */
+public final class HealthRules {
+    /** A group's health, and the reason unless it is healthy. */
+    record Verdict(Health health, @Nullable String reason) {}
+
+    private final ControlState state;
+    private final Map<NodeId, NodeSchemas.Local> answers;
+
+    /** Nodes that others report as alive, even if this node cannot reach them. */
+    private final Set<NodeId> alive = new TreeSet<>();
+
+    private final Set<NodeId> heard;
+
+    public HealthRules(ControlState state, Map<NodeId, NodeSchemas.Local> answers) {
+        this(state, answers, Set.of());
+    }
+
+    /**
+     * @param heard nodes that answer heartbeats, and so serve their groups, although their API does
+     *     not answer
+     */
+    HealthRules(ControlState state, Map<NodeId, NodeSchemas.Local> answers, Set<NodeId> heard) {
+        this.heard = heard;
+        this.state = state;
+        this.answers = answers;
+        for (Links.Link link : LinkViews.lost(answers.values())) {
+            alive.add(link.from());
+            alive.add(link.to());
+        }
+    }
+
+    /** Whether the node's registered process replied, or is reachable from other nodes. */
+    boolean isUp(NodeRecord node) {
+        NodeSchemas.Local answer = answers.get(node.id());
+        return answer == null
+                ? alive.contains(node.id())
+                : answer.incarnation().equals(hex(node.incarnation()));
+    }
+
+    /**
+     * Whether the node is up, not stalled, and follows the Raft log, so that it learns of new
+     * roles.
+     */
+    public boolean isFit(NodeRecord node) {
+        NodeSchemas.Local answer = answers.get(node.id());
+        return isUp(node) && answer != null && answer.inTouch() && stalled(node).isEmpty();
+    }
+
+    /** The node's components that make no progress. */
+    List<String> stalled(NodeRecord node) {
+        NodeSchemas.Local answer = answers.get(node.id());
+        return answer == null || answer.stalled() == null ? List.of() : answer.stalled();
+    }
+
+    public static String hex(long incarnation) {
+        return Long.toHexString(incarnation);
+    }
+
+    /** Whether this member's incarnation is the registered one and is up, and its device works. */
+    private boolean isLive(Member member) {
+        NodeRecord node = state.nodes().get(member.node());
+        return node != null
+                && node.incarnation() == member.incarnation()
+                && (isUp(node) || heard.contains(node.id()))
+                && stalled(node).isEmpty()
+                && !hasFailed(member);
+    }
+
+    /** The members that are in sync and could take over as the primary. */
+    public List<NodeId> fitMembers(PgConfig group) {
+        return group.members().values().stream()
+                .filter(this::isLive)
+                .map(Member::node)
+                .filter(id -> {
+                    NodeRecord node = state.nodes().get(id);
+                    return node != null && isFit(node);
+                })
+                .toList();
+    }
+
+    private boolean hasFailed(Member member) {
+        NodeSchemas.Local answer = answers.get(member.node());
+        return answer != null
+                && answer.devices().stream()
+                        .anyMatch(device ->
+                                device.failure() != null
+                                        && device.id().equals(member.device().value()));
+    }
+
+    private String trouble(@Nullable Member member) {
+        if (member == null) {
+            return "is down";
+        }
+        if (hasFailed(member)) {
+            return "has lost its device";
+        }
+        NodeRecord node = state.nodes().get(member.node());
+        return node == null || stalled(node).isEmpty() ? "is down" : "is stalled";
+    }
+
+    Verdict of(PgConfig group) {
+        Pool pool = state.pools().get(group.id().pool());
+        int wanted = pool == null ? 1 : pool.replicas();
+        int inSyncMin = pool == null ? 1 : pool.inSyncMin();
+        Member primary = group.members().get(group.primary());
+        if (primary == null || !isLive(primary)) {
+            return new Verdict(
+                    Health.UNAVAILABLE,
+                    "primary node " + group.primary().value() + " " + trouble(primary));
+        }
+        long live = group.members().values().stream().filter(this::isLive).count();
+        if (live < inSyncMin) {
+            return new Verdict(
+                    Health.UNAVAILABLE,
+                    live + " of " + wanted + " replicas in sync, writes need " + inSyncMin);
+        }
+        if (live < wanted) {
+            return new Verdict(Health.DEGRADED, live + " of " + wanted + " replicas in sync");
+        }
+        return new Verdict(Health.HEALTHY, null);
+    }
+
+    static Health worse(Health one, Health other) {
+        return one.compareTo(other) >= 0 ? one : other;
+    }
+}

@@ -1,0 +1,46 @@
+package io.ashlar.control.views;
+
+import io.ashlar.api.UpgradeSchemas;
+import io.ashlar.api.UpgradeSchemas.Phase;
+import io.ashlar.common.Build;
+import io.ashlar.common.FormatVersion;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Versions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The versions in a control state, as the API shows them. */
+public final class UpgradeViews {
+    private UpgradeViews() {}
+
+    public static UpgradeSchemas.Formats formats(ControlState state) {
+        FormatVersion active = state.versions().formats();
+        return new UpgradeSchemas.Formats(
+                active.number(), active.wire(), active.state(), active.device());
+    }
+
+    static UpgradeSchemas.@Nullable Build build(ControlState state, NodeId node) {
+        Build build = state.versions().builds().get(node);
+        return build == null
+                ? null
+                : new UpgradeSchemas.Build(
+                        build.software(), build.oldestFormat(), build.newestFormat());
+    }
+
+    /** The nodes that do not support the newest format version that any node does. */
+    public static List<Integer> lacking(ControlState state) {
+        Versions versions = state.versions();
+        return versions.lacking(versions.newestOfAny(), state.nodes().keySet()).stream()
+                .map(NodeId::value)
+                .toList();
+    }
+
+    public static Phase phase(ControlState state) {
+        Versions versions = state.versions();
+        if (versions.canFinalize(state.nodes().keySet())) {
+            return Phase.READY_TO_FINALIZE;
+        }
+        return versions.isUpgrading() ? Phase.MIXED : Phase.CURRENT;
+    }
+}

@@ -1,0 +1,50 @@
+package io.ashlar.control.volumes;
+
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.control.core.Barriers;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.Durability;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.List;
+
+/** Raises a volume's durability from replicated to sync (ADR 19). */
+public final class DurabilityOperations {
+    private final ControlAccess control;
+    private final VolumeOperations volumes;
+    private final Barriers barriers;
+
+    public DurabilityOperations(
+            ControlAccess control, VolumeOperations volumes, Barriers barriers) {
+        this.control = control;
+        this.volumes = volumes;
+        this.barriers = barriers;
+    }
+
+    /** Works online. On return, all acknowledged writes are on stable storage. */
+    public VolumeSchemas.Volume set(String name, VolumeSchemas.VolumeSettings wanted) {
+        if (wanted.durability() == null) {
+            throw ControlException.invalid("'durability' is missing", "give 'sync'");
+        }
+        boolean isReplicated = VolumeOperations.isReplicated(wanted.durability());
+        VolumeRecord volume = Lookup.volume(control.current(), name);
+        if (isReplicated && volume.traits().durability() == Durability.SYNC) {
+            throw ControlException.invalid(
+                    "volume '"
+                            + name
+                            + "' has durability sync, and its hosts do not know that they would have"
+                            + " to flush",
+                    "create another volume with durability 'replicated', and copy the data");
+        }
+        if (!isReplicated && volume.traits().durability() == Durability.REPLICATED) {
+            barriers.change(
+                    List.of(volume),
+                    held ->
+                            new Command.HardenVolume(
+                                    volume.id(), held.getOrDefault(volume.id(), 0L)));
+        }
+        return volumes.show(name);
+    }
+}

@@ -1,0 +1,277 @@
+package io.ashlar.control.volumes;
+
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.ChangeRequest;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.core.Peers;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.volume.FenceCertificate;
+import io.ashlar.volume.MoveResult;
+import io.ashlar.volume.MoveResult.Code;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Requests that move volumes between owners, and that report fence certificates. */
+public final class OwnerOperations {
+    /** Longer than the move's own timeouts. */
+    private static final int MOVE_SECONDS = 30;
+
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    private final ControlAccess control;
+    private final LocalNode local;
+    private final Peers peers;
+
+    public OwnerOperations(ControlAccess control, LocalNode local, Peers peers) {
+        this.control = control;
+        this.local = local;
+        this.peers = peers;
+    }
+
+    // ---- moves
+
+    public VolumeSchemas.Moved move(String name, VolumeSchemas.MoveVolume request) {
+        Integer node = request.node();
+        if (node == null || node < 1 || node > 65_535) {
+            throw ControlException.invalid(
+                    node == null ? "'node' is missing" : "node " + node,
+                    "give the number of a node; 'ashlar node list' shows them");
+        }
+        VolumeRecord volume = Lookup.volume(control.current(), name);
+        if (ChangeRequest.isCurrentDryRun()) {
+            throw ControlException.invalid(
+                    "a move has no dry run", "leave out 'dryRun'; hosts notice no move");
+        }
+        var done = new CompletableFuture<MoveResult>();
+        local.moves().move(volume.id(), new NodeId(node), Runnable::run, done::complete);
+        MoveResult result = await(done);
+        return switch (result.code()) {
+            case MOVED ->
+                    new VolumeSchemas.Moved(
+                            name, volume.owner().node().value(), node, result.accessEpoch());
+            case ALREADY_OWNER ->
+                    throw ControlException.conflict(
+                            "already_owner",
+                            "node " + node + " owns volume " + name + " already",
+                            "nothing is to be done");
+            case IN_PROGRESS ->
+                    throw ControlException.conflict(
+                            "move_in_progress",
+                            "another move of volume " + name + " is under way",
+                            "wait for its end; it takes a second at most");
+            case NO_SUCH_VOLUME ->
+                    throw ControlException.notFound(
+                            "volume " + name + " was deleted meanwhile", "nothing is to be done");
+            case NO_SUCH_NODE ->
+                    throw ControlException.notFound(
+                            "there is no node '" + node + "'",
+                            "list the nodes with 'ashlar node list'");
+            case NOT_ACTIVE ->
+                    throw ControlException.conflict(
+                            "not_active",
+                            "node " + node + " takes no volumes: it is cordoned or being drained",
+                            "uncordon it, or choose another node");
+            case SILENT ->
+                    throw ControlException.conflict(
+                            "node_silent",
+                            "the owner of volume " + name + " has no contact with node " + node,
+                            "start that node, or choose another");
+            case NOT_READY ->
+                    throw ControlException.conflict(
+                            "not_ready",
+                            "node "
+                                    + node
+                                    + " did not take over volume "
+                                    + name
+                                    + detail(result)
+                                    + "; its owner is unchanged",
+                            "see whether the nodes reach each other, and try again");
+            case NOT_DRAINED ->
+                    throw ControlException.conflict(
+                            "not_drained",
+                            "volume "
+                                    + name
+                                    + " has commands that take too long"
+                                    + detail(result)
+                                    + "; its owner is unchanged",
+                            "see with 'ashlar status' whether placement groups are unavailable,"
+                                    + " and try again");
+            case REJECTED ->
+                    throw ControlException.conflict(
+                            "rejected",
+                            "the control plane refused the move" + detail(result),
+                            "look at 'ashlar volume show " + name + "', and try again");
+            case GIVEN_UP ->
+                    throw ControlException.conflict(
+                            "given_up",
+                            "the move timed out and was abandoned; the owner is unchanged",
+                            "check with 'ashlar status' that there is a leader, and try again");
+            case OVERTAKEN ->
+                    throw ControlException.conflict(
+                            "overtaken",
+                            "volume " + name + " got another owner meanwhile",
+                            "look at 'ashlar volume show " + name + "', and decide again");
+            case NOT_SERVING, UNKNOWN -> throw unknown(name);
+        };
+    }
+
+    private static String detail(MoveResult result) {
+        return result.detail().isEmpty() ? "" : " (" + result.detail() + ")";
+    }
+
+    private static ControlException unknown(String name) {
+        return ControlException.unknownOutcome(
+                "no outcome was reported in time for the move of volume " + name,
+                "look at 'ashlar volume show " + name + "' before you try again");
+    }
+
+    private static MoveResult await(CompletableFuture<MoveResult> done) {
+        try {
+            return done.get(MOVE_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new MoveResult(Code.UNKNOWN, 0, "");
+        } catch (TimeoutException e) {
+            return new MoveResult(Code.UNKNOWN, 0, "");
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    // ---- fence certificates
+
+    /** A volume's certificates from all reachable nodes, by access epoch. */
+    public VolumeSchemas.FenceProof proof(String name) {
+        ControlState state = control.newestKnown();
+        VolumeRecord volume = Lookup.volume(state, name);
+        Map<NodeId, VolumeSchemas.FenceProof> answers = ask(state, volume.id());
+        List<VolumeSchemas.OwnerChange> changes = new ArrayList<>();
+        List<VolumeSchemas.IngressSwitch> switches = new ArrayList<>();
+        long refused = 0;
+        for (VolumeSchemas.FenceProof answer : answers.values()) {
+            changes.addAll(answer.ownerChanges());
+            switches.addAll(answer.ingressSwitches());
+            refused += answer.refused();
+        }
+        changes.sort(Comparator.comparing(VolumeSchemas.OwnerChange::accessEpoch));
+        switches.sort(
+                Comparator.comparing(VolumeSchemas.IngressSwitch::accessEpoch)
+                        .thenComparing(VolumeSchemas.IngressSwitch::mark));
+        return new VolumeSchemas.FenceProof(
+                name,
+                answers.keySet().stream().map(NodeId::value).toList(),
+                refused,
+                changes,
+                switches);
+    }
+
+    /** How many requests for a volume the reachable nodes have rejected as fenced. */
+    long refused(ControlState state, VolumeId volume) {
+        return ask(state, volume).values().stream()
+                .mapToLong(VolumeSchemas.FenceProof::refused)
+                .sum();
+    }
+
+    private Map<NodeId, VolumeSchemas.FenceProof> ask(ControlState state, VolumeId volume) {
+        NodeId self = local.self().node();
+        List<NodeRecord> others =
+                state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
+        Map<NodeId, VolumeSchemas.FenceProof> answers =
+                new TreeMap<>(peers.fenceProofs(others, volume));
+        answers.put(self, localProof(volume));
+        return answers;
+    }
+
+    /** This node's certificates. */
+    public VolumeSchemas.FenceProof localProof(String id) {
+        try {
+            return localProof(new VolumeId(Long.parseLong(id)));
+        } catch (IllegalArgumentException e) {
+            throw ControlException.invalid(
+                    "'" + id + "' is not a volume id", "give a number above 0");
+        }
+    }
+
+    private VolumeSchemas.FenceProof localProof(VolumeId volume) {
+        List<VolumeSchemas.OwnerChange> changes = new ArrayList<>();
+        List<VolumeSchemas.IngressSwitch> switches = new ArrayList<>();
+        for (FenceCertificate certificate : local.moves().certificates(volume)) {
+            switch (certificate) {
+                case FenceCertificate.OwnerChange change -> changes.add(view(change));
+                case FenceCertificate.IngressSwitch change -> switches.add(view(change));
+            }
+        }
+        return new VolumeSchemas.FenceProof(
+                Long.toString(volume.value()),
+                List.of(local.self().node().value()),
+                local.moves().counters().refusedByVolume().getOrDefault(volume, 0L),
+                changes,
+                switches);
+    }
+
+    private VolumeSchemas.OwnerChange view(FenceCertificate.OwnerChange change) {
+        FenceCertificate.Times times = change.times();
+        long start = times.requested();
+        return new VolumeSchemas.OwnerChange(
+                change.accessEpoch(),
+                change.formerEpoch(),
+                change.cause().name(),
+                change.former() == null ? "" : change.former().toString(),
+                change.owner().toString(),
+                change.ticketsTaken(),
+                change.drained(),
+                change.held(),
+                change.heldHere(),
+                time(start),
+                millis(times.held() - start),
+                millis(times.drained() - start),
+                millis(times.committed() - start),
+                millis(times.installed() - start),
+                millis(times.serving() - start),
+                millis(change.pauseNanos()),
+                change.confirmations().stream()
+                        .map(c ->
+                                new VolumeSchemas.Confirmation(
+                                        c.group(),
+                                        c.primary().toString(),
+                                        c.primaryEpoch(),
+                                        millis(c.nanos() - start)))
+                        .toList());
+    }
+
+    private VolumeSchemas.IngressSwitch view(FenceCertificate.IngressSwitch change) {
+        return new VolumeSchemas.IngressSwitch(
+                change.accessEpoch(),
+                change.host(),
+                change.former().toString(),
+                change.ingress().toString(),
+                change.mark(),
+                change.drained(),
+                millis(change.waitedNanos()),
+                time(change.nanos()));
+    }
+
+    private static double millis(long nanos) {
+        return Math.round(nanos / NANOS_PER_MILLI * 1000) / 1000.0;
+    }
+
+    /** Converts a certificate's monotonic timestamp to wall clock time. */
+    private String time(long nanos) {
+        long agoMillis = (local.clockNanos() - nanos) / 1_000_000;
+        return control.env().now().minusMillis(agoMillis).toString();
+    }
+}

@@ -1,0 +1,71 @@
+package io.ashlar.control.volumes;
+
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.control.views.ClusterViews;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.QosLimits;
+import io.ashlar.metadata.state.VolumeRecord;
+import org.jspecify.annotations.Nullable;
+
+/** IOPS and bandwidth limits of volumes and pools. */
+public final class QosOperations {
+    private final ControlAccess control;
+
+    public QosOperations(ControlAccess control) {
+        this.control = control;
+    }
+
+    /** Sets a volume's limits; an omitted one is unlimited. */
+    public VolumeSchemas.Qos limitVolume(String name, VolumeSchemas.Qos wanted) {
+        VolumeRecord volume = Lookup.volume(control.current(), name);
+        QosLimits limits = limits(wanted);
+        control.submit(new Command.LimitVolume(volume.id(), limits));
+        return ClusterViews.qos(limits);
+    }
+
+    public void freeVolume(String name) {
+        VolumeRecord volume = Lookup.volume(control.current(), name);
+        control.submit(new Command.LimitVolume(volume.id(), QosLimits.NONE));
+    }
+
+    /** Sets the limits of all volumes of a pool together. */
+    public VolumeSchemas.Qos limitPool(String name, VolumeSchemas.Qos wanted) {
+        Pool pool = Lookup.pool(control.current(), name);
+        QosLimits limits = limits(wanted);
+        control.submit(new Command.LimitPool(pool.id(), limits));
+        return ClusterViews.qos(limits);
+    }
+
+    public void freePool(String name) {
+        Pool pool = Lookup.pool(control.current(), name);
+        control.submit(new Command.LimitPool(pool.id(), QosLimits.NONE));
+    }
+
+    private static QosLimits limits(VolumeSchemas.Qos wanted) {
+        QosLimits limits =
+                new QosLimits(
+                        orZero(wanted.iops()),
+                        orZero(wanted.bytesPerSecond()),
+                        orZero(wanted.burstSeconds()));
+        if (limits.isNone()) {
+            throw ControlException.invalid(
+                    "neither 'iops' nor 'bytesPerSecond' is given",
+                    "give a limit, or delete the limits to have none");
+        }
+        String problem = limits.problem();
+        if (problem != null) {
+            int semicolon = problem.lastIndexOf("; ");
+            throw ControlException.invalid(
+                    problem.substring(0, semicolon), problem.substring(semicolon + 2));
+        }
+        return limits;
+    }
+
+    private static long orZero(@Nullable Long value) {
+        return value == null ? 0 : value;
+    }
+}

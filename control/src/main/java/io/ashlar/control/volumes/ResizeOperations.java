@@ -1,0 +1,169 @@
+package io.ashlar.control.volumes;
+
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.CopyPointKey;
+import io.ashlar.control.contents.SnapshotContents;
+import io.ashlar.control.core.Barriers;
+import io.ashlar.control.core.ChangeRequest;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.CopyPointRecord;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shrinks volumes (ADR 20). Unless data may be discarded, the contents are frozen and scanned for
+ * data beyond the new end, and a snapshot keeps the old contents until it is certain that no host
+ * wrote there during the scan. The frozen image is a copy point, which expires if this node dies.
+ * It is not a step of the request, so a rejected request has changed nothing and its retry is
+ * evaluated again.
+ */
+public final class ResizeOperations {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss.SSS", Locale.ROOT)
+                    .withZone(ZoneOffset.UTC);
+
+    private final ControlAccess control;
+    private final LocalNode local;
+    private final VolumeOperations volumes;
+    private final Barriers barriers;
+    private final SnapshotContents contents;
+
+    public ResizeOperations(
+            ControlAccess control,
+            LocalNode local,
+            VolumeOperations volumes,
+            Barriers barriers,
+            SnapshotContents contents) {
+        this.control = control;
+        this.local = local;
+        this.volumes = volumes;
+        this.barriers = barriers;
+        this.contents = contents;
+    }
+
+    /** Resizes a volume; shrinking must be requested explicitly. */
+    public VolumeSchemas.Volume resize(
+            String name, VolumeSchemas.ResizeVolume request, BooleanSupplier isClientGone) {
+        boolean shrinks = Boolean.TRUE.equals(request.shrink());
+        boolean discards = Boolean.TRUE.equals(request.discardData());
+        if (discards && !shrinks) {
+            throw ControlException.invalid(
+                    "'discardData' without 'shrink'", "give both, or neither");
+        }
+        VolumeRecord volume = Lookup.volume(control.current(), name);
+        long bytes = VolumeOperations.bytes(request.size(), request.bytes());
+        if (!shrinks || bytes >= volume.bytes()) {
+            return volumes.resize(name, request);
+        }
+        if (discards || ChangeRequest.isCurrentDryRun()) {
+            shrink(volume, bytes, "", isClientGone);
+        } else {
+            shrinkChecked(volume, bytes, isClientGone);
+        }
+        return volumes.show(name);
+    }
+
+    private ControlState shrink(
+            VolumeRecord volume, long bytes, String keep, BooleanSupplier isClientGone) {
+        if (!ChangeRequest.isCurrentDryRun() && isClientGone.getAsBoolean()) {
+            throw ControlException.conflict(
+                    "client_gone",
+                    "the client closed its connection, so volume "
+                            + volume.name()
+                            + " keeps its size",
+                    "try again, and keep the connection open until the response arrives");
+        }
+        long millis = control.env().millis();
+        return barriers.change(
+                List.of(volume),
+                held ->
+                        new Command.ShrinkVolume(
+                                volume.id(),
+                                held.getOrDefault(volume.id(), 0L),
+                                volume.bytes(),
+                                bytes,
+                                keep,
+                                millis));
+    }
+
+    private void shrinkChecked(VolumeRecord volume, long bytes, BooleanSupplier isClientGone) {
+        long millis = control.env().millis();
+        String time = TIME.format(Instant.ofEpochMilli(millis));
+        CopyPointKey key =
+                CopyPointKey.of(
+                        local.keys().keys(),
+                        volume.id(),
+                        Secret.of(control.env().nonces().next(CopyPointRecord.KEY_BYTES)));
+        ControlState before =
+                barriers.changeUnaudited(
+                        volume,
+                        held ->
+                                new Command.TakeCopyPoint(
+                                        volume.id(), held.getOrDefault(volume.id(), 0L), key));
+        SnapshotRecord looked = frozenBy(before, volume, key);
+        try {
+            Long data = contents.firstData(before, volume, looked, bytes);
+            if (data != null) {
+                throw ControlException.conflict(
+                        "holds_data",
+                        "volume " + volume.name() + " has data beyond its new end, at byte " + data,
+                        "shrink its file system and partitions first, and discard what lies behind"
+                                + " them ('fstrim', 'blkdiscard'); or use --discard-data");
+            }
+            String keep = "before-shrink-" + time;
+            ControlState after = shrink(volume, bytes, keep, isClientGone);
+            SnapshotRecord kept = find(after, volume, keep);
+            if (contents.mayDiffer(after, volume, kept, looked, bytes)) {
+                throw ControlException.conflict(
+                        "written",
+                        "volume "
+                                + volume.name()
+                                + " is smaller now, but a host wrote beyond its new end meanwhile;"
+                                + " snapshot "
+                                + keep
+                                + " has it",
+                        "go back with 'ashlar snapshot rollback "
+                                + volume.name()
+                                + "@"
+                                + keep
+                                + "', or delete that snapshot");
+            }
+            // Ignores the request's deadline: the volume has already shrunk.
+            control.submitPlain(new Command.DeleteSnapshot(volume.id(), kept.layer()));
+        } finally {
+            control.submitPlain(new Command.EndCopyPoint(volume.id(), looked.layer(), false));
+            control.submitPlain(new Command.EndCopyPoint(volume.id(), looked.layer(), true));
+        }
+    }
+
+    private static SnapshotRecord frozenBy(
+            ControlState state, VolumeRecord volume, CopyPointKey key) {
+        VolumeRecord now = state.volumes().getOrDefault(volume.id(), volume);
+        return now.layers().copyPoints().values().stream()
+                .filter(point -> point.key().equals(key))
+                .map(CopyPointRecord::contents)
+                .findFirst()
+                .orElseThrow(() ->
+                        ControlException.notFound(
+                                "volume " + volume.name() + " no longer exists",
+                                "list the volumes"));
+    }
+
+    private static SnapshotRecord find(ControlState state, VolumeRecord volume, String name) {
+        @Nullable VolumeRecord now = state.volumes().get(volume.id());
+        return Lookup.snapshot(now == null ? volume : now, name);
+    }
+}

@@ -1,0 +1,129 @@
+package io.ashlar.control.volumes;
+
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.control.core.ChangeRequest;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Lookup;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.state.VolumeTraits.Trashed;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Requests about volumes that were deleted and can still be restored. */
+public final class TrashOperations {
+    private static final String ID = Lookup.ID;
+
+    private final ControlAccess control;
+    private final VolumeOperations volumes;
+
+    public TrashOperations(ControlAccess control, VolumeOperations volumes) {
+        this.control = control;
+        this.volumes = volumes;
+    }
+
+    public List<VolumeSchemas.TrashedVolume> list() {
+        ControlState state = control.current();
+        return trashed(state).stream().map(volume -> view(state, volume)).toList();
+    }
+
+    /** Deleted volumes that are kept for their snapshots and clones. */
+    public List<VolumeSchemas.DeletedVolume> listDeleted() {
+        ControlState state = control.current();
+        return state.volumes().values().stream()
+                .filter(VolumeRecord::isDeleted)
+                .map(volume -> deletedView(state, volume))
+                .toList();
+    }
+
+    private VolumeSchemas.DeletedVolume deletedView(ControlState state, VolumeRecord volume) {
+        VolumeSchemas.TrashedVolume common = view(state, volume);
+        return new VolumeSchemas.DeletedVolume(
+                common.id(),
+                common.name(),
+                volume.identity(),
+                common.pool(),
+                common.deleted(),
+                volume.layers().snapshots().values().stream().map(SnapshotRecord::name).toList(),
+                state.clonesOf(volume.id(), 0).stream().map(Lookup::reference).toList());
+    }
+
+    private static List<VolumeRecord> trashed(ControlState state) {
+        return state.volumes().values().stream().filter(VolumeRecord::isInTrash).toList();
+    }
+
+    private VolumeSchemas.TrashedVolume view(ControlState state, VolumeRecord volume) {
+        Trashed trashed = volume.traits().trashed().orElseThrow();
+        Pool pool = state.pools().get(volume.pool());
+        Instant until = Instant.ofEpochMilli(control.env().millis() + trashed.leftMillis());
+        return new VolumeSchemas.TrashedVolume(
+                volume.id().value(),
+                volume.name(),
+                pool == null ? "" : pool.name(),
+                volume.bytes(),
+                volume.traits().labels(),
+                Instant.ofEpochMilli(trashed.millis()).truncatedTo(ChronoUnit.SECONDS).toString(),
+                until.truncatedTo(ChronoUnit.SECONDS).toString());
+    }
+
+    /** Restores a volume from the trash, and returns it. */
+    public VolumeSchemas.Volume restore(String which, VolumeSchemas.RestoreVolume request) {
+        VolumeRecord volume = one(which);
+        String name = request.name() == null ? volume.name() : request.name();
+        control.submit(new Command.RestoreVolume(volume.id(), name));
+        return volumes.show(name);
+    }
+
+    /** Deletes a trashed volume permanently. */
+    public void purge(String which) {
+        VolumeRecord volume = one(which);
+        control.submit(
+                new Command.PurgeVolume(
+                        volume.id(), volume.traits().trashed().orElseThrow().millis()));
+    }
+
+    /**
+     * Finds a trashed volume by id or name. Names may repeat or look like ids; the prefix {@value
+     * #ID}, which no name can have, selects an id.
+     */
+    private VolumeRecord one(String which) {
+        List<VolumeRecord> all = trashed(control.current());
+        List<VolumeRecord> found =
+                all.stream()
+                        .filter(v ->
+                                v.name().equals(which)
+                                        || id(v).equals(which)
+                                        || (ID + id(v)).equals(which))
+                        .toList();
+        if (found.isEmpty()) {
+            throw ControlException.notFound(
+                    "there is no volume '" + which + "' in the trash",
+                    "list what is there with 'ashlar volume trash'");
+        }
+        if (found.size() > 1) {
+            throw ControlException.conflict(
+                    "ambiguous",
+                    "'" + which + "' can be one of " + found.size() + " volumes in the trash",
+                    "name one by its id: "
+                            + found.stream()
+                                    .map(v ->
+                                            (all.stream().anyMatch(o -> o.name().equals(id(v)))
+                                                            ? ID
+                                                            : "")
+                                                    + id(v))
+                                    .collect(Collectors.joining(", ")));
+        }
+        ChangeRequest.auditName(which, found.getFirst().name());
+        return found.getFirst();
+    }
+
+    private static String id(VolumeRecord volume) {
+        return Long.toString(volume.id().value());
+    }
+}

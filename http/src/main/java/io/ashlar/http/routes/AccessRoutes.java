@@ -1,0 +1,117 @@
+package io.ashlar.http.routes;
+
+import io.ashlar.api.AccessSchemas;
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.ProjectSchemas;
+import io.ashlar.control.Operations;
+import io.ashlar.control.access.JoinTokenOperations;
+import io.ashlar.http.client.NodeClient;
+import io.ashlar.http.contract.ApiRequest;
+import io.ashlar.http.contract.ApiResponse;
+import io.ashlar.metadata.state.NodeRecord;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/** Tokens, joins, cluster keys and projects. */
+final class AccessRoutes {
+    private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(30);
+
+    private AccessRoutes() {}
+
+    static void add(Routes routes, Operations ops, NodeClient nodes, AuditEvents audit) {
+        routes.get("/v1/identity", (r, p) -> r.caller().identity());
+        routes.named("/v1/tokens", r -> ops.tokens.list(), AccessSchemas.Token::name);
+        routes.raw(
+                "POST",
+                "/v1/tokens",
+                (r, p) ->
+                        ApiResponse.secret(
+                                201,
+                                ops.tokens.create(
+                                        r.body(AccessSchemas.CreateToken.class), r.caller())));
+        routes.delete(
+                "/v1/tokens/{token}",
+                (r, p) -> ops.tokens.revoke(p.get("token"), r.flag("keepCreated"), r.caller()));
+
+        // Joins must work without a leader, so they bypass Changes.
+        routes.get("/v1/join-tokens", (r, p) -> ops.joinTokens.list());
+        routes.get("/v1/local/join-tokens", (r, p) -> ops.joinTokens.listLocal());
+        routes.addData(
+                "POST",
+                "/v1/join-tokens",
+                (r, p) -> {
+                    Long seconds = r.body(AccessSchemas.CreateJoinToken.class).lifetimeSeconds();
+                    var token = ops.joinTokens.create(seconds, r.caller());
+                    audit.record(
+                            r,
+                            Map.of("id", String.valueOf(token.id()), "expires", token.expires()));
+                    return ApiResponse.secret(201, token);
+                });
+        routes.addData(
+                "POST",
+                "/v1/join-tokens/{id}/revoke",
+                (r, p) -> revoke(ops.joinTokens, nodes, audit, r, p.get("id")));
+        routes.get("/v1/join", (r, p) -> ops.joins.outline(r.caller()));
+        routes.addData(
+                "POST",
+                "/v1/join",
+                (r, p) -> {
+                    ops.joins.authorize(r.caller());
+                    return ApiResponse.secret(
+                            200, ops.joins.join(r.body(AccessSchemas.Join.class), r.caller()));
+                });
+
+        routes.get("/v1/keys", (r, p) -> ops.keys.list());
+        routes.add("POST", "/v1/keys/rotate", (r, p) -> ops.keys.rotate());
+        routes.addData(
+                "POST", "/v1/stream-keys", (r, p) -> ApiResponse.created(ops.keys.makeStreamKey()));
+        routes.addData(
+                "POST",
+                "/v1/stream-keys/open",
+                (r, p) ->
+                        ApiResponse.ok(
+                                ops.keys.openStreamKey(
+                                        r.body(ClusterSchemas.OpenStreamKey.class), r.caller())));
+
+        String project = "/v1/projects/{project}";
+        routes.named("/v1/projects", r -> ops.projects.list(), ProjectSchemas.Project::name);
+        routes.create(
+                "/v1/projects",
+                (r, p) -> ops.projects.create(r.body(ProjectSchemas.CreateProject.class)));
+        routes.get(project, (r, p) -> ops.projects.show(p.get("project")));
+        routes.delete(project, (r, p) -> ops.projects.delete(p.get("project")));
+        routes.add(
+                "PUT",
+                project + "/quotas",
+                (r, p) ->
+                        ops.projects.setQuotas(
+                                p.get("project"), r.body(ProjectSchemas.Quotas.class)));
+        routes.add(
+                "PUT",
+                project + "/hosts/{host}",
+                (r, p) -> ops.projects.assign(p.get("project"), p.get("host"), true));
+        routes.add(
+                "DELETE",
+                project + "/hosts/{host}",
+                (r, p) -> ops.projects.assign(p.get("project"), p.get("host"), false));
+    }
+
+    /** Forwards the request if another node has issued the token. */
+    private static ApiResponse revoke(
+            JoinTokenOperations tokens,
+            NodeClient nodes,
+            AuditEvents audit,
+            ApiRequest request,
+            String id) {
+        Optional<NodeRecord> issuer = tokens.otherIssuer(id);
+        if (issuer.isPresent()) {
+            return audit.onBehalfOf(
+                    request,
+                    () -> nodes.post(issuer.get(), request.path(), Map.of(), FORWARD_TIMEOUT));
+        }
+        tokens.revoke(id);
+        audit.record(request, Map.of());
+        return ApiResponse.empty();
+    }
+}

@@ -1,0 +1,231 @@
+package io.ashlar.http.routes;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.backup.store.StorageException;
+import io.ashlar.control.Operations;
+import io.ashlar.control.access.Authenticator;
+import io.ashlar.control.core.ApiSecurity;
+import io.ashlar.control.core.Caller;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.ProjectContext;
+import io.ashlar.http.client.NodeClient;
+import io.ashlar.http.contract.ApiPath;
+import io.ashlar.http.contract.ApiRequest;
+import io.ashlar.http.contract.ApiResponse;
+import io.ashlar.http.contract.Contract;
+import io.ashlar.http.contract.Json;
+import io.ashlar.http.routes.Routes.Route;
+import io.ashlar.http.support.BundleWriter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The admin API, independent of the transport: it routes, authorizes and validates requests.
+ * Handlers block, so they run on virtual threads. A change is answered after it commits, and is
+ * then visible through every node.
+ */
+public final class AdminApi {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminApi.class);
+
+    private static final String DRY_RUN = "dryRun";
+
+    public static final ClusterSchemas.Failure INTERNAL_FAILURE =
+            new ClusterSchemas.Failure(
+                    "internal",
+                    "the node failed to answer, which is a bug",
+                    "look at the log of the node, and report what it has of this");
+
+    private final Routes routes = new Routes();
+    private final Changes changes;
+    private final Operations operations;
+
+    /**
+     * @param diagnostics adds this node's files to a support bundle, with so many bytes of its log
+     */
+    public AdminApi(
+            Operations operations, NodeClient nodes, ObjIntConsumer<BundleWriter> diagnostics) {
+        this.operations = operations;
+        changes = new Changes(operations.control, operations.local);
+        AuditEvents audit = new AuditEvents(operations.control, operations.local);
+
+        routes.get("/v1/openapi.json", (r, p) -> Contract.document());
+        ClusterRoutes.add(routes, operations, nodes);
+        VolumeRoutes.add(routes, operations);
+        SnapshotRoutes.add(routes, operations);
+        TransferRoutes.add(routes, operations, audit);
+        HostRoutes.add(routes, operations);
+        BackupRoutes.add(routes, operations);
+        MirrorRoutes.add(routes, operations, audit);
+        AccessRoutes.add(routes, operations, nodes, audit);
+        HealthRoutes.add(routes, operations);
+        new AuditRoutes(operations.control).addRoutes(routes);
+        new SupportBundles(operations.control, operations.local, nodes, diagnostics, this::handle)
+                .addRoutes(routes);
+    }
+
+    /** Whether the route transfers volume data or a stream key. */
+    public boolean carriesData(String method, String path) {
+        return route(method, path).filter(Route::carriesData).isPresent();
+    }
+
+    /** Whether the request or its response carries up to 1 MiB of volume data. */
+    public boolean carriesPiece(String method, String path) {
+        return route(method, path)
+                .filter(route -> route.carriesData() && route.pattern().getLast().equals("data"))
+                .isPresent();
+    }
+
+    private Optional<Route> route(String method, String path) {
+        String wanted = method.equals("HEAD") ? "GET" : method;
+        List<String> segments = List.of(path.split("/", -1));
+        return routes.all().stream()
+                .filter(route ->
+                        route.method().equals(wanted)
+                                && ApiPath.match(route.pattern(), segments) != null)
+                .findFirst();
+    }
+
+    /** Throws an {@link ControlException} if the caller may not use the route. Needs no body. */
+    public void authorize(Caller caller, String method, String path) {
+        route(method, path).ifPresent(route -> authorize(caller, route));
+    }
+
+    private void authorize(Caller caller, Route route) {
+        if (operations.authenticator.isPresent() || caller.grant() instanceof Caller.OfPeer) {
+            operations.authenticator.ifPresent(secure -> secure.checkNotRevoked(caller));
+            String path = String.join("/", route.pattern());
+            caller.checkAllowed(Contract.roleOf(route.method(), path));
+            if (!caller.project().isEmpty() && !Contract.admitsProjects(route.method(), path)) {
+                throw ControlException.forbidden(
+                        "this concerns the whole cluster, and the token is limited to project "
+                                + caller.project(),
+                        "ask an administrator");
+            }
+        }
+    }
+
+    /** Every route as {@code METHOD /path}, for documentation and its test. */
+    List<String> routes() {
+        return routes.all().stream()
+                .map(r -> r.method() + " " + String.join("/", r.pattern()))
+                .toList();
+    }
+
+    public Operations operations() {
+        return operations;
+    }
+
+    /** Empty if the API is open. */
+    public Optional<ApiSecurity> security() {
+        return operations.security;
+    }
+
+    /** Identifies the caller; throws an {@link ControlException} if authentication fails. */
+    public Caller authenticate(Authenticator.Presented request) {
+        return operations
+                .peerAuthenticator
+                .authenticate(request)
+                .or(() -> operations.authenticator.map(secure -> secure.authenticate(request)))
+                .orElseGet(() -> new Caller(request.origin(), request.user()));
+    }
+
+    /** Handles a request; never throws. */
+    public ApiResponse handle(ApiRequest request) {
+        try {
+            return dispatch(request);
+        } catch (ControlException e) {
+            return ApiResponse.of(e);
+        } catch (RuntimeException e) {
+            LOG.error("{} {} failed", request.method(), request.path(), e);
+            return ApiResponse.json(500, INTERNAL_FAILURE);
+        }
+    }
+
+    private ApiResponse dispatch(ApiRequest request) {
+        List<String> segments = List.of(request.path().split("/", -1));
+        String method = request.method().equals("HEAD") ? "GET" : request.method();
+        TreeSet<String> methods = new TreeSet<>();
+        for (Route route : routes.all()) {
+            Map<String, String> parameters = ApiPath.match(route.pattern(), segments);
+            if (parameters == null) {
+                continue;
+            }
+            if (route.method().equals(method)) {
+                authorize(request.caller(), route);
+                checkInput(route, request);
+                var path = new Routes.PathParameters(parameters);
+                Supplier<ApiResponse> handler =
+                        () ->
+                                ProjectContext.call(
+                                        request.caller().project(),
+                                        () -> run(route, request, path));
+                return method.equals("GET") || route.carriesData()
+                        ? handler.get()
+                        : changes.handle(request, handler);
+            }
+            methods.add(route.method());
+        }
+        if (methods.isEmpty()) {
+            throw ControlException.notFound(
+                    "there is nothing at " + request.path(),
+                    "GET /v1/openapi.json lists the operations");
+        }
+        String remedy = "use " + String.join(" or ", methods);
+        if (methods.contains("GET")) {
+            methods.add("HEAD");
+        }
+        Map<String, String> allow = Map.of("Allow", String.join(", ", methods));
+        if (method.equals("OPTIONS")) {
+            return new ApiResponse(204, ApiResponse.JSON, new byte[0], allow);
+        }
+        var failure =
+                new ClusterSchemas.Failure(
+                        "method_not_allowed",
+                        request.method() + " is not possible at " + request.path(),
+                        remedy);
+        return new ApiResponse(
+                405, ApiResponse.JSON, Json.MAPPER.writeValueAsBytes(failure), allow);
+    }
+
+    private static ApiResponse run(Route route, ApiRequest request, Routes.PathParameters path) {
+        try {
+            return route.handler().handle(request, path);
+        } catch (StorageException e) {
+            throw ControlException.of(e);
+        }
+    }
+
+    /**
+     * Rejects a change with a parameter or body that the contract does not define, so that a
+     * mistyped or misplaced {@code dryRun} cannot apply it. Reads ignore unknown parameters,
+     * because monitors and browsers add their own.
+     */
+    private static void checkInput(Route route, ApiRequest request) {
+        if (route.method().equals("GET")) {
+            return;
+        }
+        String path = String.join("/", route.pattern());
+        if (request.hasBody()
+                && !route.carriesData()
+                && !Contract.takesBody(route.method(), path)) {
+            throw ControlException.invalid(
+                    "this operation takes no body, and nothing was done",
+                    "leave the body out; options such as dryRun go into the query");
+        }
+        if (!request.query().isEmpty()) {
+            Set<String> known = new HashSet<>(Contract.queryOf(route.method(), path));
+            if (!route.carriesData()) {
+                known.add(DRY_RUN); // a handler without a dry run rejects it
+            }
+            request.checkQuery(known);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.ashlar.http.routes;
+
+import io.ashlar.control.core.ControlException;
+import io.ashlar.http.contract.ApiRequest;
+import io.ashlar.http.contract.ApiResponse;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Pagination: {@code ?limit=} sets the page size, and a {@code Link} header (RFC 8288) names the
+ * next page. A page starts after the key of the previous page's last item, so concurrent inserts
+ * and deletes do not make it skip items.
+ */
+final class Pages {
+    static final int LIMIT_MAX = 10_000;
+
+    private Pages() {}
+
+    /**
+     * @param key unique per item; pages are sorted by it
+     */
+    static <T, K extends Comparable<K>> ApiResponse of(
+            ApiRequest request, List<T> all, Function<T, K> key, Function<String, K> parse) {
+        String after = request.query("after");
+        if (request.query("limit") == null && after == null) {
+            return ApiResponse.ok(all);
+        }
+        int limit = request.query("limit", 1, LIMIT_MAX, LIMIT_MAX);
+        K begin = after == null ? null : parsed(after, parse);
+        List<T> rest =
+                all.stream()
+                        .filter(item -> begin == null || key.apply(item).compareTo(begin) > 0)
+                        .sorted(Comparator.comparing(key))
+                        .limit(limit + 1L)
+                        .toList();
+        if (rest.size() <= limit) {
+            return ApiResponse.ok(rest);
+        }
+        List<T> part = rest.subList(0, limit);
+        Map<String, String> next = new TreeMap<>(request.query());
+        next.put("after", String.valueOf(key.apply(part.getLast())));
+        ApiResponse answer = ApiResponse.ok(part);
+        return new ApiResponse(
+                answer.status(),
+                answer.contentType(),
+                answer.body(),
+                Map.of("Link", "<" + request.path() + "?" + query(next) + ">; rel=\"next\""));
+    }
+
+    private static <K> K parsed(String after, Function<String, K> parse) {
+        try {
+            return parse.apply(after);
+        } catch (NumberFormatException e) {
+            throw ControlException.invalid(
+                    "'after' is '" + after + "'",
+                    "follow the Link header of the previous response");
+        }
+    }
+
+    private static String query(Map<String, String> parameters) {
+        return parameters.entrySet().stream()
+                .map(each ->
+                        each.getKey()
+                                + "="
+                                + URLEncoder.encode(each.getValue(), StandardCharsets.UTF_8))
+                .collect(Collectors.joining("&"));
+    }
+}

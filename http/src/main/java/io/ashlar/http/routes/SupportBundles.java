@@ -1,0 +1,181 @@
+package io.ashlar.http.routes;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.http.client.NodeClient;
+import io.ashlar.http.contract.ApiRequest;
+import io.ashlar.http.contract.ApiResponse;
+import io.ashlar.http.support.BundleWriter;
+import io.ashlar.metadata.state.NodeRecord;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Support bundles: a ZIP archive with the cluster's state, and each node's logs, metrics and thread
+ * dump. It is needed most when the cluster is broken, so it works without a leader, and notes what
+ * it could not collect instead of failing.
+ */
+public final class SupportBundles {
+    /** Names the nodes that are missing from the bundle, separated by commas. */
+    public static final String MISSING_HEADER = "Ashlar-Missing-Nodes";
+
+    private static final int LOG_BYTES_MAX = 16 << 20;
+
+    /** Of all nodes together, which bounds the memory and time that a bundle takes. */
+    private static final int ALL_LOG_BYTES_MAX = 128 << 20;
+
+    /** Below the 40 s that the {@code ashlar} command waits. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private static final Executor THREADS = task -> Thread.ofVirtual().name("bundle").start(task);
+
+    /** Resources under {@code /v1/}. None of them holds a secret. */
+    private static final List<String> STATE =
+            List.of(
+                    "status",
+                    "health",
+                    "settings",
+                    "capacity",
+                    "placement-groups",
+                    "scrub",
+                    "jobs",
+                    "trash",
+                    "snapshots",
+                    "schedules",
+                    "backup-repositories",
+                    "backup-policies",
+                    "restores",
+                    "mirror-peers",
+                    "mirrors",
+                    "hosts",
+                    "host-groups",
+                    "keys",
+                    "statistics",
+                    "events",
+                    "audit");
+
+    private final ControlAccess control;
+    private final LocalNode local;
+    private final NodeClient peers;
+    private final ObjIntConsumer<BundleWriter> diagnostics;
+    private final Function<ApiRequest, ApiResponse> api;
+    private final Semaphore running = new Semaphore(1);
+
+    public SupportBundles(
+            ControlAccess control,
+            LocalNode local,
+            NodeClient peers,
+            ObjIntConsumer<BundleWriter> diagnostics,
+            Function<ApiRequest, ApiResponse> api) {
+        this.diagnostics = diagnostics;
+        this.control = control;
+        this.local = local;
+        this.peers = peers;
+        this.api = api;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.raw("GET", "/v1/support-bundle", (r, p) -> ofCluster());
+        routes.raw("GET", "/v1/local/support-bundle", (r, p) -> ofThisNode(r));
+    }
+
+    ApiResponse ofThisNode(ApiRequest request) {
+        return zip(part(request.query("logBytes", 1, LOG_BYTES_MAX, LOG_BYTES_MAX)), Map.of());
+    }
+
+    private byte[] part(int logBytes) {
+        BundleWriter part = new BundleWriter();
+        diagnostics.accept(part, logBytes);
+        part.add("metrics.txt", local.metrics());
+        part.add("local.json", read("local"));
+        return part.finish();
+    }
+
+    ApiResponse ofCluster() {
+        if (!running.tryAcquire()) {
+            throw ControlException.unavailable(
+                    "busy", "this node is making a support bundle", "try again in a minute");
+        }
+        try {
+            return collect();
+        } finally {
+            running.release();
+        }
+    }
+
+    private ApiResponse collect() {
+        SortedMap<Integer, CompletableFuture<byte[]>> parts = askNodes();
+        SortedMap<String, CompletableFuture<String>> state = new TreeMap<>();
+        STATE.forEach(resource -> state.put(resource, start(() -> read(resource))));
+
+        BundleWriter bundle = new BundleWriter();
+        state.forEach((resource, json) -> {
+            try {
+                bundle.add("cluster/" + resource + ".json", json.join());
+            } catch (CompletionException e) {
+                bundle.add("cluster/" + resource + ".missing", e.getCause() + "\n");
+            }
+        });
+        SortedMap<Integer, String> missing = new TreeMap<>();
+        parts.forEach((node, part) -> {
+            try {
+                bundle.addAll("node-" + node + "/", part.join());
+            } catch (CompletionException e) {
+                bundle.add("node-" + node + ".missing", e.getCause() + "\n");
+                missing.put(node, node.toString());
+            }
+        });
+        return zip(
+                bundle.finish(),
+                missing.isEmpty()
+                        ? Map.of()
+                        : Map.of(MISSING_HEADER, String.join(",", missing.values())));
+    }
+
+    private SortedMap<Integer, CompletableFuture<byte[]>> askNodes() {
+        Collection<NodeRecord> nodes = control.newestKnown().nodes().values();
+        int logBytes = Math.min(LOG_BYTES_MAX, ALL_LOG_BYTES_MAX / Math.max(1, nodes.size()));
+        NodeId self = local.self().node();
+        SortedMap<Integer, CompletableFuture<byte[]>> parts = new TreeMap<>();
+        parts.put(self.value(), start(() -> part(logBytes)));
+        for (NodeRecord node : nodes) {
+            if (!node.id().equals(self)) {
+                String path = "/v1/local/support-bundle?logBytes=" + logBytes;
+                parts.put(node.id().value(), start(() -> peers.download(node, path, TIMEOUT)));
+            }
+        }
+        return parts;
+    }
+
+    private static <T> CompletableFuture<T> start(Supplier<T> task) {
+        return CompletableFuture.supplyAsync(task, THREADS)
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** This node's API response from its local view, or the error body. */
+    private String read(String resource) {
+        Map<String, String> query = resource.equals("audit") ? Map.of("limit", "4096") : Map.of();
+        var request = new ApiRequest("GET", "/v1/" + resource, query, new byte[0]);
+        ApiResponse response = ControlAccess.withoutBarriers(() -> api.apply(request));
+        return new String(response.body(), StandardCharsets.UTF_8);
+    }
+
+    private static ApiResponse zip(byte[] archive, Map<String, String> headers) {
+        return new ApiResponse(200, "application/zip", archive, headers);
+    }
+}

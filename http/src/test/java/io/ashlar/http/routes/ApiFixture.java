@@ -1,0 +1,558 @@
+package io.ashlar.http.routes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.HealthSchemas;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.common.Build;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.Crc32c;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.Nonces;
+import io.ashlar.common.Payload;
+import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.RandomSource;
+import io.ashlar.common.StageTimes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.common.crypt.KeyId;
+import io.ashlar.control.Operations;
+import io.ashlar.control.core.ApiSecurity;
+import io.ashlar.control.core.Caller;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Environment;
+import io.ashlar.control.core.Growth;
+import io.ashlar.control.core.ImportWriter;
+import io.ashlar.control.core.LocalDevice;
+import io.ashlar.control.core.LocalKeys;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.http.client.HttpPeerClient;
+import io.ashlar.http.client.NodeClient;
+import io.ashlar.http.contract.ApiRequest;
+import io.ashlar.http.contract.ApiResponse;
+import io.ashlar.http.contract.Json;
+import io.ashlar.http.support.Diagnostics;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.ChunkChanges;
+import io.ashlar.replication.ChunkPage;
+import io.ashlar.replication.PgReply;
+import io.ashlar.replication.PgRequest;
+import io.ashlar.replication.ScrubStatus;
+import io.ashlar.replication.transport.LinkStatus;
+import io.ashlar.replication.transport.Ucx;
+import io.ashlar.testsupport.FakeMetadata;
+import io.ashlar.testsupport.FakeSnapshots;
+import io.ashlar.testsupport.Fixtures;
+import io.ashlar.volume.AssociationId;
+import io.ashlar.volume.FenceCertificate;
+import io.ashlar.volume.HostFencing;
+import io.ashlar.volume.HostProtocol;
+import io.ashlar.volume.IoRequest;
+import io.ashlar.volume.IoResult;
+import io.ashlar.volume.IoSample;
+import io.ashlar.volume.MoveResult;
+import io.ashlar.volume.VolumeCounters;
+import io.ashlar.volume.VolumeMoves;
+import io.ashlar.volume.VolumeSnapshots;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The real interface of one node of a small cluster; the others answer as they are told. */
+public class ApiFixture {
+    public final FakeMetadata metadata = Fixtures.founded();
+    final Set<Integer> down = new HashSet<>();
+
+    /** Nodes that answer heartbeats although they are in {@link #down}. */
+    final Set<Integer> heartbeats = new HashSet<>();
+
+    final Map<Integer, List<String>> stalled = new HashMap<>();
+    Links links = Links.INTACT;
+    Supplier<List<HealthSchemas.Condition>> localConditions = List::of;
+    Diagnostics diagnostics = new Diagnostics(Path.of("absent.yaml"), Path.of("absent.log"));
+
+    /** Fields in which node 2's answer differs from that of a healthy node, as JSON. */
+    String nodeTwoReports = "{}";
+
+    Optional<String> ucxRefusal = Optional.of("refused");
+
+    /** Of nodes that have other cluster keys than {@link #KEYS}. */
+    final Map<Integer, List<KeyId>> otherKeys = new HashMap<>();
+
+    public final AdminApi api = api(Optional.empty());
+
+    final AdminApi api(Optional<ApiSecurity> security) {
+        return api(new FakeLocal(), security);
+    }
+
+    final AdminApi api(LocalNode node, Optional<ApiSecurity> security) {
+        var env =
+                new Environment(
+                        System::nanoTime,
+                        WallClock.system(),
+                        RandomSource.seeded(1),
+                        Nonces.system());
+        var peers = new FakePeers();
+        var operations =
+                new Operations(
+                        new ControlAccess(metadata, env),
+                        node,
+                        peers,
+                        (name, link, token) -> new HttpPeerClient(name, link, token, env.clock()),
+                        security);
+        return new AdminApi(operations, peers, (bundle, bytes) -> diagnostics.addTo(bundle, bytes));
+    }
+
+    /** The sessions and controllers of node 1. */
+    public final Map<HostProtocol, List<AssociationId>> associations = new HashMap<>();
+
+    /** The volumes whose owners were asked to fence unmapped hosts, and to hold all I/O. */
+    public final List<VolumeId> fenced = new CopyOnWriteArrayList<>();
+
+    public final List<VolumeId> held = new CopyOnWriteArrayList<>();
+
+    /** Volumes whose owners answer neither request. */
+    public final Set<VolumeId> unavailable = new HashSet<>();
+
+    /** What was written by imports. */
+    final List<IoRequest> imported = new ArrayList<>();
+
+    /** Whether volumes differ from their snapshots, in block 3 of {@link #changedChunks}. */
+    boolean isChanged;
+
+    final SortedSet<Long> changedChunks = new TreeSet<>(Set.of(1L));
+
+    /** How long it takes to look at a part of a snapshot. */
+    long lookNanos;
+
+    /** How many list requests the placement groups have received. */
+    int listRequests;
+
+    private final AtomicLong clockNanos = new AtomicLong(7_000_000_000L);
+
+    static final FakeMoves MOVES = new FakeMoves();
+    static final LocalKeys KEYS =
+            new LocalKeys(
+                    ClusterKeys.of(List.of(ClusterKeys.newKey(), ClusterKeys.newKey())),
+                    Optional.empty());
+
+    /** Every route of the interface, as {@code METHOD /path}. */
+    public static List<String> routes() {
+        return new ApiFixture().api.routes();
+    }
+
+    /** Answers as told, with one certificate of each kind for every volume. */
+    static final class FakeMoves implements VolumeMoves {
+        final VolumeCounters counters = new VolumeCounters();
+        final Map<VolumeId, IoSample> samples = new HashMap<>();
+        MoveResult result = new MoveResult(MoveResult.Code.MOVED, 2, "");
+
+        @Override
+        public void move(
+                VolumeId volume, NodeId target, Executor executor, Consumer<MoveResult> done) {
+            done.accept(result);
+        }
+
+        @Override
+        public List<FenceCertificate> certificates(VolumeId volume) {
+            ProcessId one = new ProcessId(new NodeId(1), 101);
+            ProcessId two = new ProcessId(new NodeId(2), 102);
+            return List.of(
+                    new FenceCertificate.OwnerChange(
+                            volume,
+                            FenceCertificate.Cause.REQUESTED,
+                            two,
+                            one,
+                            1,
+                            2,
+                            true,
+                            3,
+                            4,
+                            5,
+                            new FenceCertificate.Times(
+                                    1_000_000, 2_000_000, 3_000_000, 4_000_000, 5_000_000,
+                                    6_500_000),
+                            List.of(new FenceCertificate.Confirmation(0, two, 9, 5_000_000))),
+                    new FenceCertificate.IngressSwitch(
+                            volume, 2, "host", one, two, 77, 1, 2_000_000, 8_000_000));
+        }
+
+        @Override
+        public VolumeCounters counters() {
+            return counters;
+        }
+
+        @Override
+        public SortedMap<VolumeId, IoSample> statistics() {
+            return new TreeMap<>(samples);
+        }
+    }
+
+    public final class FakeLocal implements LocalNode {
+        @Override
+        public List<HealthSchemas.Condition> conditions() {
+            return localConditions.get();
+        }
+
+        @Override
+        public String subsystemNqn() {
+            return "nqn.2026-11.io.ashlar:" + metadata.state().clusterId();
+        }
+
+        @Override
+        public ProcessId self() {
+            return new ProcessId(new NodeId(1), 101);
+        }
+
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public List<String> stalled() {
+            return stalled.getOrDefault(1, List.of());
+        }
+
+        @Override
+        public List<LinkStatus> dataLinks() {
+            return List.of(
+                    new LinkStatus(
+                            new NodeId(2), Optional.of(Ucx.Medium.SHM), Optional.empty(), 0, 1, 2),
+                    new LinkStatus(new NodeId(3), Optional.empty(), ucxRefusal, 1, 3, 4));
+        }
+
+        @Override
+        public long term() {
+            return 4;
+        }
+
+        @Override
+        public String targetName() {
+            return "iqn.2026-11.io.ashlar:test";
+        }
+
+        @Override
+        public List<AssociationId> associations(HostProtocol protocol) {
+            return associations.getOrDefault(protocol, List.of());
+        }
+
+        @Override
+        public List<LocalDevice> devices() {
+            return List.of();
+        }
+
+        @Override
+        public List<ChunkDevice> replicaDevices() {
+            return List.of();
+        }
+
+        @Override
+        public DeviceId replace(DeviceId failed) {
+            throw new AssertionError("there is none");
+        }
+
+        @Override
+        public int nearlyFullPercent() {
+            return 85;
+        }
+
+        @Override
+        public boolean hasHeartbeat(ProcessId process, Duration within) {
+            return heartbeats.contains(process.node().value());
+        }
+
+        @Override
+        public Links links() {
+            return links;
+        }
+
+        @Override
+        public List<ScrubStatus> scrubs() {
+            return List.of();
+        }
+
+        @Override
+        public StageTimes groupStages() {
+            return new StageTimes();
+        }
+
+        @Override
+        public VolumeMoves moves() {
+            return MOVES;
+        }
+
+        @Override
+        public HostFencing fencing() {
+            return (volume, _, _, done) -> {
+                fenced.add(volume);
+                done.accept(!unavailable.contains(volume));
+            };
+        }
+
+        @Override
+        public VolumeSnapshots snapshots() {
+            return (volumes, command, executor, done) -> {
+                held.addAll(volumes);
+                if (volumes.stream().anyMatch(unavailable::contains)) {
+                    done.accept(new Outcome.Rejected(0, Outcome.Reason.STALE, "no owner; retry"));
+                } else {
+                    new FakeSnapshots(metadata).change(volumes, command, executor, done);
+                }
+            };
+        }
+
+        @Override
+        public ImportWriter importWriter() {
+            return new ImportWriter() {
+                @Override
+                public CompletableFuture<IoResult> submit(UUID stream, IoRequest request) {
+                    imported.add(request);
+                    return CompletableFuture.completedFuture(IoResult.DONE);
+                }
+
+                @Override
+                public boolean isHostIoQueued() {
+                    return false;
+                }
+            };
+        }
+
+        @Override
+        public BlockGroups groups() {
+            return (request, shard, done) -> {
+                if (request instanceof PgRequest.ReadSnapshot read) {
+                    byte[] data = new byte[read.length()];
+                    Arrays.fill(data, (byte) 1);
+                    int[] sums = new int[data.length / 4096];
+                    Arrays.fill(sums, Crc32c.of(data, 0, 4096));
+                    done.accept(new PgReply.Done(Payload.of(data), sums));
+                    return () -> {};
+                }
+                clockNanos.addAndGet(lookNanos);
+                listRequests++;
+                ChunkPage page =
+                        switch (request) {
+                            case PgRequest.ListOwn own -> page(own.pg(), own.chunk(), own.count());
+                            case PgRequest.ListChanges list ->
+                                    page(list.pg(), list.chunk(), list.count());
+                            default -> throw new AssertionError(request);
+                        };
+                done.accept(new PgReply.Done(page.encode(), new int[0]));
+                return () -> {};
+            };
+        }
+
+        private ChunkPage page(PgId pg, ChunkId first, int count) {
+            int groups = metadata.state().pools().get(pg.pool()).pgCount();
+            long end = first.index() + (long) count * groups;
+            BitSet blocks = new BitSet();
+            blocks.set(3);
+            List<ChunkChanges> changes = new ArrayList<>();
+            for (long chunk : changedChunks.subSet(first.index(), end)) {
+                if (isChanged && (chunk - first.index()) % groups == 0) {
+                    if (changes.size() == ChunkPage.CHUNKS_MAX) {
+                        return new ChunkPage(changes, chunk);
+                    }
+                    changes.add(new ChunkChanges(chunk, blocks, new BitSet()));
+                }
+            }
+            return new ChunkPage(changes, end);
+        }
+
+        @Override
+        public long clockNanos() {
+            return clockNanos.get();
+        }
+
+        @Override
+        public boolean canVote() {
+            return true;
+        }
+
+        @Override
+        public Set<NodeId> voters() {
+            return Set.of(new NodeId(1), new NodeId(2), new NodeId(3));
+        }
+
+        @Override
+        public CompletableFuture<Void> takeOut(NodeId node) {
+            return node.equals(new NodeId(5))
+                    ? CompletableFuture.failedFuture(new IllegalStateException("no heir"))
+                    : CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public LocalKeys keys() {
+            return KEYS;
+        }
+
+        @Override
+        public Growth growth() {
+            return Growth.UNKNOWN;
+        }
+
+        @Override
+        public Optional<ClusterSchemas.Copying> copying() {
+            return Optional.empty();
+        }
+
+        @Override
+        public String metrics() {
+            return "ashlar_test 1\n";
+        }
+    }
+
+    final class FakePeers implements NodeClient {
+        @Override
+        public Map<NodeId, NodeSchemas.Local> ask(Collection<NodeRecord> nodes) {
+            return answers(nodes);
+        }
+
+        @Override
+        public byte[] download(NodeRecord node, String path, Duration timeout) {
+            post(node, path, "", timeout);
+            return send("GET", path.split("\\?", 2)[0], "").body();
+        }
+
+        @Override
+        public ApiResponse post(NodeRecord node, String path, Object body, Duration timeout) {
+            if (down.contains(node.id().value())) {
+                throw ControlException.unavailable("node_silent", "it is down", "start it");
+            }
+            return ApiResponse.empty();
+        }
+    }
+
+    Map<NodeId, NodeSchemas.Local> answers(Collection<NodeRecord> nodes) {
+        Map<NodeId, NodeSchemas.Local> answers = new TreeMap<>();
+        for (NodeRecord node : nodes) {
+            if (!down.contains(node.id().value())) {
+                answers.put(
+                        node.id(),
+                        new NodeSchemas.Local(
+                                Fixtures.CLUSTER,
+                                node.id().value(),
+                                Long.toHexString(node.incarnation()),
+                                true,
+                                false,
+                                true,
+                                1,
+                                List.of(),
+                                null,
+                                new NodeSchemas.NodeKeys(
+                                        otherKeys
+                                                .getOrDefault(node.id().value(), KEYS.keys().ids())
+                                                .stream()
+                                                .map(KeyId::toString)
+                                                .toList(),
+                                        null),
+                                null,
+                                stalled.get(node.id().value()),
+                                null,
+                                List.of(),
+                                System.currentTimeMillis(),
+                                null,
+                                null));
+            }
+        }
+        answers.computeIfPresent(new NodeId(2), (_, answer) -> withReports(answer));
+        return answers;
+    }
+
+    private NodeSchemas.Local withReports(NodeSchemas.Local answer) {
+        ObjectNode json = Json.MAPPER.valueToTree(answer);
+        json.setAll((ObjectNode) Json.MAPPER.readTree(nodeTwoReports));
+        return Json.MAPPER.treeToValue(json, NodeSchemas.Local.class);
+    }
+
+    /** Has the nodes register with this build. */
+    void run(Build build, int... nodes) {
+        for (int node : nodes) {
+            var record = metadata.state().nodes().get(new NodeId(node));
+            metadata.apply(new Command.Announce(new Command.ReturnNode(record), build));
+        }
+    }
+
+    public ApiResponse send(String method, String path, String body) {
+        return api.handle(
+                new ApiRequest(method, path, Map.of(), body.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    public ApiResponse send(String method, String path, String body, String key) {
+        return api.handle(
+                new ApiRequest(
+                        method,
+                        path,
+                        Map.of(),
+                        body.getBytes(StandardCharsets.UTF_8),
+                        new Caller("192.0.2.7", "ann"),
+                        key));
+    }
+
+    <T> T get(String path, Class<T> type) {
+        ApiResponse response = send("GET", path, "");
+        assertThat(response.status()).isEqualTo(200);
+        return Json.MAPPER.readValue(response.body(), type);
+    }
+
+    public ClusterSchemas.Failure failure(ApiResponse response, int status) {
+        assertThat(response.status()).isEqualTo(status);
+        ClusterSchemas.Failure failure =
+                Json.MAPPER.readValue(response.body(), ClusterSchemas.Failure.class);
+        assertThat(failure.message()).isNotBlank();
+        assertThat(failure.remedy()).isNotBlank();
+        return failure;
+    }
+
+    public VolumeSchemas.Volume create(String body) {
+        ApiResponse response = send("POST", "/v1/volumes", body);
+        assertThat(response.status())
+                .as(new String(response.body(), StandardCharsets.UTF_8))
+                .isEqualTo(201);
+        return Json.MAPPER.readValue(response.body(), VolumeSchemas.Volume.class);
+    }
+
+    public ApiResponse query(String method, String path, String query, String body) {
+        String[] pair = query.split("=", 2);
+        return api.handle(
+                new ApiRequest(
+                        method,
+                        path,
+                        Map.of(pair[0], pair[1]),
+                        body.getBytes(StandardCharsets.UTF_8)));
+    }
+}

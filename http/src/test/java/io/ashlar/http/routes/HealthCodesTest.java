@@ -1,0 +1,571 @@
+package io.ashlar.http.routes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.HealthSchemas.HealthReport;
+import io.ashlar.common.Build;
+import io.ashlar.common.ChapSecrets;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.LogMarkers;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.Secret;
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.Sealed;
+import io.ashlar.control.checks.BackupChecks;
+import io.ashlar.control.checks.HealthCode;
+import io.ashlar.control.checks.LocalChecks;
+import io.ashlar.control.checks.Severity;
+import io.ashlar.control.checks.SlowChecks;
+import io.ashlar.control.checks.Subjects;
+import io.ashlar.control.health.LoggedEvents;
+import io.ashlar.http.contract.ApiResponse;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.BackupRun;
+import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HealthMute;
+import io.ashlar.metadata.state.Hold;
+import io.ashlar.metadata.state.JobRecord;
+import io.ashlar.metadata.state.JobStamp;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorBook;
+import io.ashlar.metadata.state.MirrorObservations;
+import io.ashlar.metadata.state.MirrorPoint;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Recovery;
+import io.ashlar.metadata.state.ScrubMark;
+import io.ashlar.replication.SlowComponent;
+import io.ashlar.security.CertificateAuthority;
+import io.ashlar.testsupport.Fixtures;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+
+/** Provokes and clears each health condition. A new code does not compile without its case. */
+class HealthCodesTest extends ApiFixture {
+    private static final VolumeId VOLUME = new VolumeId(1);
+    private static final LocalChecks LOCAL = new LocalChecks(new NodeId(1));
+
+    /** A problem that is present, and what resolves it. */
+    private record Problem(String subject, Runnable resolve) {}
+
+    @ParameterizedTest
+    @EnumSource(HealthCode.class)
+    void isRaisedAndCleared(HealthCode code) {
+        ucxRefusal = Optional.empty();
+        assertThat(report()).isEqualTo(new HealthReport("OK", List.of(), List.of()));
+
+        Problem problem = provoke(code);
+        HealthReport report = report();
+        Condition condition = find(report, code).getFirst();
+        assertThat(condition.subject()).isEqualTo(problem.subject()).matches(Subjects::isValid);
+        assertThat(List.of(condition.message(), condition.effect(), condition.remedy()))
+                .allMatch(text -> text.length() > 10 && !text.contains("null"));
+        assertThat(report.status().equals("OK")).isEqualTo(code.severity() == Severity.INFO);
+        assertThat(new String(send("GET", "/metrics", "").body(), StandardCharsets.UTF_8))
+                .contains(
+                        "ashlar_health_condition{code=\"%s\",severity=\"%s\",subject=\"%s\",muted=\"false\"} 1\n"
+                                .formatted(code, lower(code.severity()), problem.subject()));
+
+        problem.resolve().run();
+        assertThat(find(report(), code)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(HealthCode.class)
+    void isDocumented(HealthCode code) throws IOException {
+        assertThat(Files.readString(Path.of("../docs/monitoring.md")))
+                .contains("| `%s` | %s |".formatted(code, lower(code.severity())));
+    }
+
+    @Test
+    void mutingADownNodeAlsoMutesItsMissingVote() {
+        long now = System.currentTimeMillis();
+        down.add(2);
+        metadata.apply(
+                new Command.MuteHealth(new HealthMute("NODE_DOWN", "node/2", now + 60_000), now));
+        assertThat(find(report(), HealthCode.QUORUM_AT_RISK))
+                .singleElement()
+                .matches(condition -> condition.mutedUntil() != null);
+    }
+
+    @Test
+    void groupsStayAvailableWhileOnlyTheApiOfANodeIsUnreachable() {
+        down.add(2);
+        heartbeats.add(2);
+        HealthReport report = report();
+        assertThat(report.status()).isEqualTo("WARNING");
+        assertThat(find(report, HealthCode.GROUPS_DEGRADED)).isEmpty();
+        assertThat(find(report, HealthCode.NODE_DOWN).getFirst().message()).contains("heartbeats");
+        assertThat(get("/v1/status", ClusterSchemas.Status.class).placementGroups().unavailable())
+                .isZero();
+    }
+
+    private static String lower(Severity severity) {
+        return severity.name().toLowerCase(Locale.ROOT);
+    }
+
+    private HealthReport report() {
+        return get("/v1/health", HealthReport.class);
+    }
+
+    private static List<Condition> find(HealthReport report, HealthCode code) {
+        return report.conditions().stream().filter(c -> c.code().equals(code.name())).toList();
+    }
+
+    private Problem provoke(HealthCode code) {
+        return switch (code) {
+            case NO_QUORUM -> {
+                metadata.inTouch = false;
+                yield new Problem("node/1", () -> metadata.inTouch = true);
+            }
+            case NOT_FOUNDED -> {
+                ControlState founded = metadata.state();
+                metadata.replaceState(ControlState.initial());
+                yield new Problem("cluster", () -> metadata.replaceState(founded));
+            }
+            case GROUPS_UNAVAILABLE, GROUPS_DEGRADED -> stop(2, "pool/default");
+            case NODE_DOWN, QUORUM_AT_RISK -> stop(2, "node/2");
+            case NODE_STALLED -> reports("node/2", "{'stalled': ['data loop 0']}");
+            case NODE_OUT_OF_TOUCH -> reports("node/2", "{'inTouch': false}");
+            case LINK_LOST -> {
+                links = new Links(List.of(new Links.Link(new NodeId(1), new NodeId(3))), List.of());
+                yield new Problem("link/1-3", () -> links = Links.INTACT);
+            }
+            case NODE_SLOW -> slow("node/2", new SlowComponent.Node(new NodeId(2)));
+            case LINK_SLOW ->
+                    slow("link/1-3", new SlowComponent.Link(new NodeId(1), new NodeId(3)));
+            case DEVICE_SLOW -> {
+                DeviceId device = new DeviceId(new UUID(1, 2));
+                yield slow("device/" + device, new SlowComponent.Device(new NodeId(2), device));
+            }
+            case CLOCK_SKEW ->
+                    reports(
+                            "node/2",
+                            "{'wallMillis': " + (System.currentTimeMillis() - 60_000) + "}");
+            case DRAIN_BLOCKED -> blockDrain();
+            case NVME_IDS_EXHAUSTED -> exhaustControllerIds();
+            case UPGRADE_INCOMPLETE -> {
+                metadata.activate(1);
+                run(new Build("1.0", 1, 1), 1, 2, 3);
+                run(new Build("2.0", 1, 2), 2);
+                yield new Problem("cluster", () -> run(new Build("1.0", 1, 1), 2));
+            }
+            case UCX_FALLBACK -> {
+                ucxRefusal = Optional.of("refused");
+                yield new Problem("link/1-3", () -> ucxRefusal = Optional.empty());
+            }
+            case DEVICE_FAILED -> device("'failure': 'I/O error'");
+            case DEVICE_FULL -> device("'writable': false, 'nearlyFull': true");
+            case DEVICE_NEARLY_FULL -> device("'writable': true, 'nearlyFull': true");
+            case SCRUB_OVERDUE -> {
+                noteDeepScrub(Duration.ofDays(11));
+                yield new Problem("cluster", () -> noteDeepScrub(Duration.ofDays(9)));
+            }
+            case METADATA_DISK_LOW ->
+                    local(
+                            "node/1",
+                            () -> LOCAL.metadataDisk(Path.of("/metadata"), 100L << 20),
+                            () -> LOCAL.metadataDisk(Path.of("/metadata"), 200L << 20));
+            case DIRECTORY_EXPOSED ->
+                    local(
+                            "node/1",
+                            () -> LOCAL.directoryModes(List.of(Path.of("/disk"))),
+                            () -> LOCAL.directoryModes(List.of()));
+            case NODE_NOT_STARTED -> {
+                metadata.apply(new Command.SetNodeKey(new NodeId(4), "", "a".repeat(64)));
+                yield new Problem(
+                        "node/4",
+                        () -> metadata.apply(new Command.RegisterNode(Fixtures.node(4, 104))));
+            }
+            case METADATA_SNAPSHOT_FAILED ->
+                    local(
+                            "node/1",
+                            () -> LOCAL.stateSnapshots(Optional.of("it decodes to another state")),
+                            () -> LOCAL.stateSnapshots(Optional.empty()));
+            case BACKUP_FAILED ->
+                    local(
+                            "node/1",
+                            () -> LOCAL.backups(List.of("/disk: the disk is full")),
+                            () -> LOCAL.backups(List.of()));
+            case VOLUME_HELD -> recover("volume/db");
+            case RECOVERY_OPEN -> recover("cluster");
+            case BLOCKS_LOST ->
+                    scrub("volume/db", 0, "{'volume': 'db', 'offset': 0, 'bytes': 4096}");
+            case REPLICAS_INCONSISTENT -> scrub("node/2", 3, "");
+            case READS_FAILED -> log(LogMarkers.READ_FAILED);
+            case CORRUPTED_IN_TRANSIT -> log(LogMarkers.CORRUPTED_IN_TRANSIT);
+            case CONNECTIONS_REFUSED -> log(LogMarkers.CONNECTION_REFUSED);
+            case ERRORS_LOGGED -> log(null);
+            case KEY_MISSING -> {
+                change("POST", "/v1/volumes", "{'name': 'db', 'size': '1GiB', 'encrypted': true}");
+                otherKeys.put(2, List.of());
+                yield new Problem("node/2", otherKeys::clear);
+            }
+            case KEY_FILE_INVALID ->
+                    reports("node/2", "{'keys': {'ids': [], 'problem': 'line 2 is not a key'}}");
+            case SECRETS_UNENCRYPTED -> {
+                var secrets = new ChapSecrets(Secret.of("correct-horse-1"), Optional.empty());
+                metadata.apply(new Command.CreateHost("iqn.x:h"));
+                metadata.apply(new Command.SetChap("iqn.x:h", Optional.of(secrets)));
+                yield new Problem("cluster", () -> change("POST", "/v1/keys/rotate", ""));
+            }
+            case CLUSTER_OPEN ->
+                    local("cluster", () -> LOCAL.exposure(true), () -> LOCAL.exposure(false));
+            case CERTIFICATE_EXPIRING ->
+                    local("node/1", () -> certificate(20), () -> certificate(44));
+            case CA_NOT_YET_VALID -> local("node/1", () -> authority(30), () -> authority(0));
+            case OPEN_FILES_LOW ->
+                    local(
+                            "node/1",
+                            () -> LOCAL.openFiles(true, 64),
+                            () -> LOCAL.openFiles(false, 1024));
+            case SCHEDULE_LATE -> delaySchedule();
+            case SCHEDULE_SKIPS_VOLUME -> importScheduledVolume();
+            case MIRROR_LAGGING ->
+                    mirror(next -> {
+                        next.points.add(new MirrorPoint(new UUID(1, 2), 0, new TreeMap<>(), false));
+                        next.acknowledged = Optional.of(new UUID(1, 2));
+                    });
+            case MIRROR_FAILED ->
+                    mirror(next ->
+                            next.problems =
+                                    new Mirror.Problems(
+                                            false, "", "the pool is full; free some space"));
+            case MIRROR_NAMES_DIFFER ->
+                    mirror(next ->
+                            next.extras.observed =
+                                    MirrorObservations.NONE.withNamesOnPeer(
+                                            new TreeMap<>(
+                                                    Map.of(next.volumes.firstKey(), "other"))));
+            case MIRROR_INCOMPLETE ->
+                    mirror(next ->
+                            next.extras.observed =
+                                    new MirrorObservations(
+                                            0,
+                                            new TreeSet<>(),
+                                            new TreeSet<>(),
+                                            new TreeMap<>(),
+                                            "",
+                                            "a snapshot is left out"));
+            case MIRROR_NO_BACKUP ->
+                    mirror(next ->
+                            next.extras.observed =
+                                    new MirrorObservations(
+                                            0,
+                                            new TreeSet<>(next.volumes.keySet()),
+                                            new TreeSet<>(),
+                                            new TreeMap<>(),
+                                            "",
+                                            ""));
+            case MIRROR_SPLIT_BRAIN ->
+                    mirror(next -> next.problems = new Mirror.Problems(true, "", ""));
+            case MIRROR_MISMATCH ->
+                    mirror(next ->
+                            next.verification =
+                                    new Mirror.Verification(
+                                            Optional.empty(), 0, "volume db differs"));
+            case VOLUME_BACKUP_FAILED ->
+                    backUp(0, status -> status.error = "the server is full; free some space");
+            case VOLUME_BACKUP_OVERDUE -> backUp(Duration.ofHours(3).toMillis(), _ -> {});
+            case VOLUME_BACKUP_DAMAGED ->
+                    backUp(0, status -> status.damagedRuns = new TreeSet<>(List.of(1L)));
+            case VOLUME_BACKUP_LOST ->
+                    backUp(
+                            0,
+                            status ->
+                                    status.ledger =
+                                            status.ledger.withLost(
+                                                    new TreeSet<>(List.of("0000000a-1"))));
+            case VOLUME_NOT_BACKED_UP -> {
+                backUp(0, _ -> {});
+                change("DELETE", "/v1/volumes/db", "");
+                yield new Problem(
+                        "policy/hourly", () -> change("DELETE", "/v1/backup-policies/hourly", ""));
+            }
+            case RESTORE_STALLED ->
+                    local(
+                            "volume/db",
+                            () ->
+                                    List.of(
+                                            BackupChecks.stalled(
+                                                    new NodeId(1),
+                                                    "db",
+                                                    "it is unreachable; check the network")),
+                            List::of);
+            case SNAPSHOT_LIMIT -> reachSnapshotLimit();
+            case JOB_FAILED -> failJob();
+            case JOB_WAITING -> {
+                change("POST", "/v1/jobs", "{'kind': 'SCRUB'}");
+                change("POST", "/v1/jobs/1/pause", "");
+                yield new Problem("job/1", () -> change("POST", "/v1/jobs/1/resume", ""));
+            }
+        };
+    }
+
+    /** The body has single quotes. */
+    private void change(String method, String path, String body) {
+        ApiResponse response = send(method, path, body.replace('\'', '"'));
+        assertThat(response.status())
+                .as(new String(response.body(), StandardCharsets.UTF_8))
+                .isBetween(200, 299);
+    }
+
+    private Problem stop(int node, String subject) {
+        down.add(node);
+        return new Problem(subject, down::clear);
+    }
+
+    private Problem reports(String subject, String fields) {
+        nodeTwoReports = fields.replace('\'', '"');
+        return new Problem(subject, () -> nodeTwoReports = "{}");
+    }
+
+    private void noteDeepScrub(Duration ago) {
+        PgConfig group = metadata.state().placementGroups().values().iterator().next();
+        long millis = System.currentTimeMillis() - ago.toMillis();
+        ScrubMark mark = new ScrubMark(1, millis, millis, 0, Optional.empty());
+        metadata.apply(
+                new Command.NoteScrubs(group.primary(), new TreeMap<>(Map.of(group.id(), mark))));
+    }
+
+    private Problem device(String fields) {
+        UUID id = new UUID(2, 2);
+        return reports("device/" + id, "{'devices': [{'id': '%s', %s}]}".formatted(id, fields));
+    }
+
+    private Problem scrub(String subject, int inconsistent, String lost) {
+        return reports(
+                subject,
+                """
+                {'scrub': {'groups': 1, 'running': 0, 'waiting': 0, 'lightDone': 1, 'deepDone': 1,
+                 'chunks': 0, 'bytes': 0, 'damaged': 0, 'repaired': 0, 'inconsistent': %s,
+                 'unrecoverable': [%s], 'problems': {}}}
+                """
+                        .formatted(inconsistent, lost));
+    }
+
+    private Problem local(
+            String subject, Supplier<List<Condition>> bad, Supplier<List<Condition>> good) {
+        localConditions = bad;
+        return new Problem(subject, () -> localConditions = good);
+    }
+
+    private static List<Condition> certificate(int daysLeft) {
+        Instant now = Instant.now();
+        return LOCAL.certificate(now.plus(Duration.ofDays(daysLeft)), Duration.ofDays(90), now);
+    }
+
+    private static List<Condition> authority(int daysAhead) {
+        Instant now = Instant.now();
+        var authority =
+                CertificateAuthority.create(
+                        UUID.randomUUID(), now.plus(Duration.ofDays(daysAhead)));
+        return LOCAL.authority(authority.certificate().getNotBefore().toInstant(), now);
+    }
+
+    private Problem log(Marker marker) {
+        AtomicLong nanos = new AtomicLong();
+        LoggedEvents events = new LoggedEvents(new NodeId(1), nanos::get);
+        Logger logger = (Logger) LoggerFactory.getLogger(HealthCodesTest.class);
+        logger.setLevel(ch.qos.logback.classic.Level.WARN);
+        events.start();
+        logger.addAppender(events);
+        logger.warn("a warning without a marker is no condition");
+        assertThat(events.conditions()).isEmpty();
+        logger.error(marker, "the token ashlar_{} was given as a name", "x".repeat(43));
+        logger.detachAppender(events);
+        nanos.addAndGet(Duration.ofMinutes(59).toNanos());
+        assertThat(events.conditions().getFirst().message())
+                .endsWith("[redacted] was given as a name");
+        localConditions = events::conditions;
+        return new Problem("node/1", () -> nanos.addAndGet(Duration.ofMinutes(1).toNanos()));
+    }
+
+    private Problem slow(String subject, SlowComponent.Id id) {
+        var slow = new SlowComponent(id, 700_000_000L, 300_000L, 15_000_000_000L);
+        return local(subject, () -> SlowChecks.of(List.of(slow)), () -> SlowChecks.of(List.of()));
+    }
+
+    private Problem blockDrain() {
+        metadata.apply(new Command.RegisterNode(Fixtures.node(4, 104)));
+        metadata.apply(
+                new Command.SetAdminState(new NodeId(3), NodeRecord.AdminState.DRAINING, stamp()));
+        return stop(4, "node/3");
+    }
+
+    private static JobStamp stamp() {
+        return new JobStamp(new NodeId(1), System.currentTimeMillis(), true);
+    }
+
+    private Problem exhaustControllerIds() {
+        for (int id = 4; id <= 64; id++) {
+            metadata.apply(
+                    new Command.RegisterNode(Fixtures.node(id, 1).withNvme("127.0.0.1:" + id)));
+        }
+        return new Problem("node/64", () -> metadata.apply(new Command.RemoveNode(new NodeId(63))));
+    }
+
+    private void scheduleVolume(int everySeconds) {
+        change("POST", "/v1/volumes", "{'name': 'db', 'size': '1GiB'}");
+        change(
+                "PUT",
+                "/v1/schedules/often",
+                "{'volumes': ['db'], 'everySeconds': %s, 'keep': 2}".formatted(everySeconds));
+    }
+
+    /** The shortest period is the case in which the newest due time is never a minute old. */
+    private Problem delaySchedule() {
+        scheduleVolume(60);
+        long done = metadata.state().schedules().get("often").doneMillis();
+        metadata.apply(new Command.NoteSchedule("often", done - 180_000));
+        return new Problem(
+                "schedule/often", () -> metadata.apply(new Command.NoteSchedule("often", done)));
+    }
+
+    /** An hourly policy of that age. A successful backup resolves its problem. */
+    private Problem backUp(long ageMillis, Consumer<BackupStatus.Draft> problem) {
+        change("POST", "/v1/volumes", "{'name': 'db', 'size': '1MiB'}");
+        Sealed secrets = KEYS.keys().seal("", new byte[1]);
+        metadata.apply(
+                new Command.SetBackupRepository(
+                        new BackupRepository("nas", "/nas", "", "", "", "", secrets),
+                        Optional.empty()));
+        var settings =
+                new BackupPolicy.Settings("nas", 3600, 0, new BackupPolicy.Keep(1, 0, 0, 0), 0, 0);
+        long now = System.currentTimeMillis();
+        metadata.apply(
+                new Command.SetBackupPolicy(
+                        "hourly",
+                        new TreeSet<>(List.of(VOLUME)),
+                        settings,
+                        new UUID(1, 1),
+                        now - ageMillis));
+        BackupStatus begun = metadata.state().backups().policies().get("hourly").status();
+        Consumer<Consumer<BackupStatus.Draft>> set =
+                change ->
+                        metadata.apply(
+                                new Command.SetBackupStatus(
+                                        "hourly",
+                                        metadata.state()
+                                                .backups()
+                                                .policies()
+                                                .get("hourly")
+                                                .revision(),
+                                        begun.with(change)));
+        set.accept(problem);
+        var run = new BackupRun(1, now, new TreeMap<>(), "", 0, 0);
+        return new Problem(
+                "policy/hourly", () -> set.accept(status -> status.last = Optional.of(run)));
+    }
+
+    private Problem mirror(Consumer<Mirror.Draft> problem) {
+        change("POST", "/v1/volumes", "{'name': 'db', 'size': '1MiB'}");
+        change("POST", "/v1/mirror-peers/north/invitation", "{}");
+        metadata.apply(
+                new Command.CreateMirror(
+                        "shop",
+                        new UUID(1, 1),
+                        "north",
+                        new TreeMap<>(Map.of(VOLUME, new UUID(2, 2))),
+                        "default",
+                        new Mirror.Settings(60, 0, false)));
+        MirrorBook healthy = metadata.state().mirrors();
+        var next = new Mirror.Draft(healthy.all().get("shop"));
+        problem.accept(next);
+        metadata.replaceState(metadata.state().withMirrors(healthy.with(next.done())));
+        return new Problem(
+                "mirror/shop", () -> metadata.replaceState(metadata.state().withMirrors(healthy)));
+    }
+
+    private Problem importScheduledVolume() {
+        scheduleVolume(3600);
+        UUID stream = new UUID(9, 1);
+        metadata.apply(new Command.BeginImport(VOLUME, epoch(), stream, 0));
+        return new Problem(
+                "volume/db",
+                () -> metadata.apply(new Command.CancelImport(VOLUME, epoch(), stream)));
+    }
+
+    private long epoch() {
+        return metadata.state().volumes().get(VOLUME).accessEpoch();
+    }
+
+    private Problem reachSnapshotLimit() {
+        scheduleVolume(3600);
+        var parts = List.of(new Command.TakeSnapshots.Part(VOLUME, epoch()));
+        for (int i = 0; i < Limits.SNAPSHOTS_PER_VOLUME_MAX; i++) {
+            metadata.apply(new Command.TakeSnapshots(parts, "s" + i, i));
+        }
+        return new Problem("volume/db", () -> change("DELETE", "/v1/volumes/db/snapshots/s0", ""));
+    }
+
+    private Problem failJob() {
+        change("POST", "/v1/volumes", "{'name': 'db', 'size': '1GiB'}");
+        Runnable start = () -> change("POST", "/v1/jobs", "{'kind': 'SCRUB', 'volume': 'db'}");
+        start.run();
+        JobRecord job = metadata.state().jobs().all().get(1L);
+        metadata.apply(
+                new Command.AdvanceJob(
+                        1,
+                        job.index(),
+                        JobRecord.State.FAILED,
+                        0,
+                        job.total(),
+                        "it was rolled back",
+                        stamp()));
+        return new Problem("job/1", start);
+    }
+
+    /** A recovery that holds a volume. */
+    private Problem recover(String subject) {
+        change("POST", "/v1/volumes", "{'name': 'db', 'size': '1GiB'}");
+        var held = new TreeMap<>(Map.of(VOLUME, Set.of(Hold.OLD_STATE)));
+        metadata.replaceState(
+                metadata.state()
+                        .withRecovery(
+                                new Recovery(
+                                        2,
+                                        1,
+                                        2,
+                                        2,
+                                        2,
+                                        new TreeMap<>(),
+                                        true,
+                                        held,
+                                        Optional.empty())));
+        return new Problem(
+                subject,
+                () -> {
+                    change("POST", "/v1/recovery/release", "{'volumes': ['db']}");
+                    change("POST", "/v1/recovery/finish", "");
+                });
+    }
+}
