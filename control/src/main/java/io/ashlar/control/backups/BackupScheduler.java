@@ -6,6 +6,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Environment;
+import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.ControlStateMachine;
@@ -41,9 +42,9 @@ import org.slf4j.LoggerFactory;
 /**
  * On the Raft leader: starts backups and verifications, assigns failed tasks again, and deletes the
  * snapshots that no policy needs. All progress is in the control state, so the next leader
- * continues. It never calls a repository. Runs on a thread of its own.
+ * continues. It never calls a repository.
  */
-public final class BackupScheduler implements AutoCloseable {
+public final class BackupScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -67,7 +68,7 @@ public final class BackupScheduler implements AutoCloseable {
     private final Predicate<ProcessId> isReachable;
 
     private final Map<String, Wait> waits = new HashMap<>();
-    private final Thread thread = Thread.ofVirtual().name("backup-scheduler").unstarted(this::run);
+
     private long sweptIndex = -1;
 
     public BackupScheduler(
@@ -81,22 +82,9 @@ public final class BackupScheduler implements AutoCloseable {
         this.isReachable = isReachable;
     }
 
-    public BackupScheduler start() {
-        thread.start();
-        return this;
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(POLL_INTERVAL);
-                if (metadata.isLeader()) {
-                    runOnce();
-                }
-            }
-        } catch (InterruptedException e) {
-            // closed
-        }
+    public Task task() {
+        return Task.every("backup policies", POLL_INTERVAL, this::runOnce)
+                .onLeader(metadata::isLeader);
     }
 
     void runOnce() {
@@ -109,6 +97,7 @@ public final class BackupScheduler implements AutoCloseable {
         List<BackupPolicy> policies = new ArrayList<>(state.backups().policies().values());
         policies.sort(Comparator.comparingLong(BackupPolicy::revision));
         for (BackupPolicy policy : policies) {
+            Task.noteProgress();
             try {
                 advance(metadata.state(), policy);
             } catch (ControlException e) {
@@ -318,6 +307,7 @@ public final class BackupScheduler implements AutoCloseable {
                 Command delete = new Command.DeferSnapshotDeletion(volume.id(), snapshot.layer());
                 if ((policy == null || !policy.needs(volume, snapshot.layer()))
                         && trial(state, delete) instanceof Outcome.Applied) {
+                    Task.noteProgress();
                     try {
                         control.submitPlain(delete);
                     } catch (ControlException _) {
@@ -326,10 +316,5 @@ public final class BackupScheduler implements AutoCloseable {
                 }
             }
         }
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
     }
 }

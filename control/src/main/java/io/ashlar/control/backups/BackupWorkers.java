@@ -3,72 +3,62 @@ package io.ashlar.control.backups;
 import io.ashlar.common.ProcessId;
 import io.ashlar.control.contents.SnapshotContents;
 import io.ashlar.control.core.Environment;
+import io.ashlar.control.tasks.Task;
+import io.ashlar.control.tasks.TaskRunner;
+import io.ashlar.control.tasks.TaskSet;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.state.BackupPolicy;
 import io.ashlar.metadata.state.ControlState;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 
 /**
- * Runs each task that is assigned to this process on a thread, and interrupts it when that ends.
+ * Runs each task that is assigned to this process, and cancels it when the assignment ends.
  * Thread-safe.
  */
 public final class BackupWorkers implements AutoCloseable {
     private final ProcessId self;
     private final MetadataClient metadata;
-    private final WorkerContext context;
-    private final Map<Assignment, Thread> threads = new HashMap<>();
-    private boolean isClosed;
+    private final TaskSet<Assignment> workers;
 
     public BackupWorkers(
             ProcessId self,
             MetadataClient metadata,
             Repositories repositories,
             SnapshotContents contents,
-            Environment env) {
+            Environment env,
+            TaskRunner tasks) {
         this.self = self;
         this.metadata = metadata;
-        this.context = WorkerContext.of(repositories, contents, env);
+        WorkerContext context = WorkerContext.of(repositories, contents, env);
+        workers =
+                new TaskSet<>(
+                        tasks,
+                        each ->
+                                Task.once(
+                                                "backup policy " + each.name(),
+                                                () -> new BackupWorker(each, context).run())
+                                        .withoutTimeLimit()
+                                        .onPlatformThread());
     }
 
     /** Does not block. */
-    public synchronized void onState(ControlState state) {
+    public void onState(ControlState state) {
         Set<Assignment> assigned = new HashSet<>();
         for (BackupPolicy policy : state.backups().policies().values()) {
             policy.status()
                     .task()
-                    .filter(task -> task.worker().equals(self) && !task.isFailed() && !isClosed)
+                    .filter(task -> task.worker().equals(self) && !task.isFailed())
                     .ifPresent(task ->
                             assigned.add(
                                     new Assignment(
                                             metadata, policy.name(), task.id(), task.kind())));
         }
-        threads.entrySet()
-                .removeIf(each -> {
-                    boolean isOver = !assigned.contains(each.getKey());
-                    if (isOver) {
-                        each.getValue().interrupt();
-                    }
-                    return isOver;
-                });
-        for (Assignment assignment : assigned) {
-            threads.computeIfAbsent(
-                    assignment,
-                    _ -> {
-                        Thread thread =
-                                Repositories.threads("backup")
-                                        .newThread(new BackupWorker(assignment, context));
-                        thread.start();
-                        return thread;
-                    });
-        }
+        workers.assign(assigned);
     }
 
     @Override
-    public synchronized void close() {
-        isClosed = true;
-        threads.values().forEach(Thread::interrupt);
+    public void close() {
+        workers.close();
     }
 }

@@ -75,6 +75,8 @@ public enum HealthCode {
     SNAPSHOT_LIMIT(WARNING, "New snapshots are refused, and schedules skip them."),
     JOB_FAILED(WARNING, "What the job was started for is not done."),
     JOB_WAITING(INFO, "The job makes no progress."),
+    TASK_FAILING(WARNING, "The work of this background task is not done until a retry succeeds."),
+    TASK_STUCK(WARNING, "The work of this background task is not done."),
     CONNECTIONS_REFUSED(WARNING, "Hosts or nodes may lack paths to this node."),
     OPEN_FILES_LOW(INFO, "The node accepts fewer connections than it could."),
     ERRORS_LOGGED(INFO, "None, unless another condition says so.");

@@ -4,6 +4,8 @@ import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PrintableText;
+import io.ashlar.security.Redaction;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +16,7 @@ import java.util.stream.Collectors;
 /** Conditions that only the node itself can see. It reports them to the nodes that ask. */
 public record LocalChecks(NodeId node) {
     static final long METADATA_FREE_BYTES_MIN = 128L << 20;
+    private static final int ERROR_CHARACTERS_MAX = 300;
 
     /**
      * @param isExposed whether the node is open, unless that is deliberate and on loopback
@@ -131,6 +134,29 @@ public record LocalChecks(NodeId node) {
                                 .formatted(node.value(), iscsiConnections),
                         "raise the limit with 'ulimit -n', or LimitNOFILE in the systemd unit, and"
                                 + " restart it"));
+    }
+
+    /**
+     * @param error that of the last attempt
+     */
+    public Condition taskFailing(String task, String error) {
+        String line = PrintableText.escape(Redaction.apply(error.lines().findFirst().orElse("")));
+        return HealthCode.TASK_FAILING.about(
+                subject(),
+                "node %s: the task '%s' keeps failing: %s"
+                        .formatted(
+                                node.value(),
+                                task,
+                                line.substring(0, Math.min(line.length(), ERROR_CHARACTERS_MAX))),
+                "read the node's log; the task is retried automatically");
+    }
+
+    public Condition taskStuck(String task, Duration limit) {
+        return HealthCode.TASK_STUCK.about(
+                subject(),
+                "node %s: the task '%s' has made no progress for over %s min"
+                        .formatted(node.value(), task, limit.toMinutes()),
+                "check the node's disks, save 'ashlar support-bundle', and restart the node");
     }
 
     private String subject() {

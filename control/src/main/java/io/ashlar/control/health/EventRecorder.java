@@ -1,19 +1,19 @@
 package io.ashlar.control.health;
 
 import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.control.checks.ClusterSurvey;
+import io.ashlar.control.checks.HealthChecks;
+import io.ashlar.control.checks.Severity;
+import io.ashlar.control.checks.Subjects;
+import io.ashlar.control.cluster.ClusterOperations;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ClusterEvent;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.EventLog;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.ControlAccess;
-import io.ashlar.control.cluster.ClusterOperations;
-import io.ashlar.control.checks.ClusterSurvey;
-import io.ashlar.control.checks.HealthChecks;
-import io.ashlar.control.checks.Severity;
-import io.ashlar.control.checks.Subjects;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,12 +21,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** On the Raft leader, runs the health checks and records each change in the {@link EventLog}. */
 public final class EventRecorder {
-    private static final Logger LOG = LoggerFactory.getLogger(EventRecorder.class);
+
     private static final Duration PERIOD = Duration.ofSeconds(10);
     private static final int FORMAT_VERSION = 2;
 
@@ -41,25 +39,8 @@ public final class EventRecorder {
         this.cluster = cluster;
     }
 
-    public AutoCloseable start() {
-        return Thread.ofVirtual().name("events").start(this::run)::interrupt;
-    }
-
-    private void run() {
-        while (true) {
-            try {
-                Thread.sleep(PERIOD);
-                if (control.isLeader()) {
-                    record();
-                }
-            } catch (InterruptedException _) {
-                return;
-            } catch (ControlException e) {
-                LOG.debug("events were not recorded: {}", e.getMessage());
-            } catch (RuntimeException e) {
-                LOG.warn("events were not recorded", e);
-            }
-        }
+    public Task task() {
+        return Task.every("health events", PERIOD, this::record).onLeader(control::isLeader);
     }
 
     /** Submits a command only if a condition has begun or ended. */

@@ -5,14 +5,15 @@ import io.ashlar.api.MirrorSchemas;
 import io.ashlar.api.MirrorSchemas.PeerReport;
 import io.ashlar.common.Clock;
 import io.ashlar.common.WallClock;
+import io.ashlar.control.contents.Pacer;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.command.MirrorChange;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.MirrorExtras;
 import io.ashlar.metadata.state.MirrorObservations;
 import io.ashlar.metadata.state.MirrorSnapshot;
-import io.ashlar.control.core.ControlException;
-import io.ashlar.control.contents.Pacer;
 import java.time.Duration;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Polls the peer and runs the steps of one mirror, until its thread is interrupted. */
-public final class MirrorWorker implements Runnable {
+/** Polls the peer and runs the steps of one mirror. */
+public final class MirrorWorker {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorWorker.class);
     private static final Duration POLL = Duration.ofSeconds(1);
 
@@ -77,17 +78,9 @@ public final class MirrorWorker implements Runnable {
         return services.control().newest().mirrors().withId(id);
     }
 
-    @Override
-    public void run() {
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
-                Thread.sleep(attempt());
-            }
-        } catch (InterruptedException _) {
-            // The mirror was deleted, or another node runs it now.
-        } finally {
-            closeReceiver();
-        }
+    Task task() {
+        String name = newest().map(Mirror::name).orElse(id.toString());
+        return Task.paced("mirror " + name, this::attempt).withCleanup(this::closeReceiver);
     }
 
     /** Returns the pause before the next attempt. */

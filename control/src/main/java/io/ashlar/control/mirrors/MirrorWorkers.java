@@ -1,62 +1,46 @@
 package io.ashlar.control.mirrors;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.control.core.Environment;
 import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.tasks.Task;
+import io.ashlar.control.tasks.TaskRunner;
+import io.ashlar.control.tasks.TaskSet;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.NodeRecord;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs this node's share of the mirrors. Each goes to one of the live nodes by rendezvous hashing.
  * Nodes may disagree about that: two workers of a mirror are safe, only slower.
  */
 public final class MirrorWorkers {
-    private static final Logger LOG = LoggerFactory.getLogger(MirrorWorkers.class);
+
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration ALIVE = Duration.ofSeconds(5);
 
     private final MirrorServices services;
     private final LocalNode local;
-    private final Map<UUID, Thread> workers = new HashMap<>();
+    private final TaskRunner tasks;
 
-    public MirrorWorkers(MirrorServices services, LocalNode local) {
+    public MirrorWorkers(MirrorServices services, LocalNode local, TaskRunner tasks) {
+        this.tasks = tasks;
         this.services = services;
         this.local = local;
     }
 
-    public AutoCloseable start() {
-        return Thread.ofVirtual().name("mirrors").start(this::run)::interrupt;
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(PERIOD);
-                reassign();
-            }
-        } catch (InterruptedException _) {
-            assign(Set.of());
-        }
-    }
-
-    private void reassign() {
-        try {
-            assign(ownMirrors());
-        } catch (RuntimeException | Error e) {
-            LOG.error("cannot assign the mirrors to this node's workers", e);
-        }
+    public Task task() {
+        TaskSet<UUID> workers = new TaskSet<>(tasks, this::worker);
+        return Task.every("mirror assignment", PERIOD, () -> workers.assign(ownMirrors()))
+                .withCleanup(workers::close);
     }
 
     private Set<UUID> ownMirrors() {
@@ -85,24 +69,8 @@ public final class MirrorWorkers {
                 (mirror + "/" + node.value()).getBytes(StandardCharsets.US_ASCII));
     }
 
-    private void assign(Set<UUID> own) {
-        workers.forEach((id, thread) -> {
-            if (!own.contains(id)) {
-                thread.interrupt();
-            }
-        });
-        workers.values().removeIf(thread -> !thread.isAlive());
-        own.forEach(id ->
-                workers.computeIfAbsent(
-                        id,
-                        _ ->
-                                Thread.ofVirtual()
-                                        .name("mirror")
-                                        .start(
-                                                new MirrorWorker(
-                                                        services,
-                                                        id,
-                                                        services.control().env().clock(),
-                                                        services.control().env().wallClock()))));
+    private Task worker(UUID id) {
+        Environment env = services.control().env();
+        return new MirrorWorker(services, id, env.clock(), env.wallClock()).task();
     }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.control.snapshots;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
@@ -24,11 +25,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes scheduled snapshots and prunes those beyond the retention count. It acts on the Raft
- * leader, on its own thread. A snapshot's name contains its due time, so a new leader sees what its
- * predecessor did. After a period without a leader, only the latest missed snapshot is taken. A
- * clock that was ahead does not block schedules after it is corrected.
+ * leader. A snapshot's name contains its due time, so a new leader sees what its predecessor did.
+ * After a period without a leader, only the latest missed snapshot is taken. A clock that was ahead
+ * does not block schedules after it is corrected.
  */
-public final class SnapshotScheduler implements AutoCloseable {
+public final class SnapshotScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotScheduler.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -46,7 +47,6 @@ public final class SnapshotScheduler implements AutoCloseable {
     private final MetadataClient metadata;
     private final VolumeSnapshots snapshots;
     private final LongSupplier wallMillis;
-    private final Thread thread = Thread.ofVirtual().name("schedules").unstarted(this::run);
 
     /** The retry time of each failed schedule. */
     private final Map<String, Long> failed = new HashMap<>();
@@ -58,22 +58,9 @@ public final class SnapshotScheduler implements AutoCloseable {
         this.wallMillis = wallMillis;
     }
 
-    public SnapshotScheduler start() {
-        thread.start();
-        return this;
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(POLL_INTERVAL);
-                if (metadata.isLeader()) {
-                    runDue();
-                }
-            }
-        } catch (InterruptedException e) {
-            // closed
-        }
+    public Task task() {
+        return Task.every("snapshot schedules", POLL_INTERVAL, this::runDue)
+                .onLeader(metadata::isLeader);
     }
 
     /** Runs the schedules that are due. */
@@ -193,16 +180,12 @@ public final class SnapshotScheduler implements AutoCloseable {
     /** Needs no timeout: every request has its own. */
     private static Outcome await(Consumer<Consumer<Outcome>> request) throws InterruptedException {
         CompletableFuture<Outcome> answer = new CompletableFuture<>();
+        Task.noteProgress();
         request.accept(answer::complete);
         try {
             return answer.get();
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
     }
 }

@@ -6,12 +6,13 @@ import io.ashlar.api.StatisticsSchemas.OwnerCounts;
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.Peers;
+import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.control.core.Peers;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.VolumeMoves;
 import java.time.Duration;
@@ -29,10 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Spreads the volumes' owners over the nodes by load, with planned moves. It acts on the Raft
- * leader, on its own thread. A volume moves only to a node to which all its connected hosts have a
- * path.
+ * leader. A volume moves only to a node to which all its connected hosts have a path.
  */
-public final class OwnerBalancer implements AutoCloseable {
+public final class OwnerBalancer {
     private static final Logger LOG = LoggerFactory.getLogger(OwnerBalancer.class);
 
     static final Duration INTERVAL = Duration.ofMinutes(1);
@@ -68,7 +68,7 @@ public final class OwnerBalancer implements AutoCloseable {
     private final VolumeMoves moves;
     private final Supplier<Links> links;
     private final Clock clock;
-    private final Thread thread = Thread.ofVirtual().name("owner-balancer").unstarted(this::run);
+
     private final Map<VolumeId, Stay> stays = new HashMap<>();
 
     /** The access epoch that each volume got by its last move from here. */
@@ -92,22 +92,8 @@ public final class OwnerBalancer implements AutoCloseable {
         this.clock = clock;
     }
 
-    public OwnerBalancer start() {
-        thread.start();
-        return this;
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(INTERVAL);
-                if (metadata.isLeader()) {
-                    balance();
-                }
-            }
-        } catch (InterruptedException _) {
-            // closed
-        }
+    public Task task() {
+        return Task.every("owner balancing", INTERVAL, this::balance).onLeader(metadata::isLeader);
     }
 
     /** One round: measures, and moves some volumes. */
@@ -121,6 +107,7 @@ public final class OwnerBalancer implements AutoCloseable {
         measure(state, peers.get(nodes, OwnerCounts.class));
         Map<NodeId, HostPaths> paths = peers.get(nodes, HostPaths.class);
         for (var move : OwnerPlan.moves(volumes(state, paths), MOVES_MAX).entrySet()) {
+            Task.noteProgress();
             var results = new ArrayBlockingQueue<MoveResult>(1);
             moves.move(move.getKey(), move.getValue(), Runnable::run, results::add);
             MoveResult result = results.take(); // every move has a timeout
@@ -237,10 +224,5 @@ public final class OwnerBalancer implements AutoCloseable {
             stays.put(volume.id(), stay);
         }
         return clock.nanos() - stay.movableNanos >= 0;
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
     }
 }

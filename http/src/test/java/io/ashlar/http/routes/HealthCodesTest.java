@@ -210,6 +210,16 @@ class HealthCodesTest extends ApiFixture {
                             "node/1",
                             () -> LOCAL.stateSnapshots(Optional.of("it decodes to another state")),
                             () -> LOCAL.stateSnapshots(Optional.empty()));
+            case TASK_FAILING ->
+                    local(
+                            "node/1",
+                            () -> List.of(LOCAL.taskFailing("schedules", "a bug")),
+                            List::of);
+            case TASK_STUCK ->
+                    local(
+                            "node/1",
+                            () -> List.of(LOCAL.taskStuck("schedules", Duration.ofMinutes(10))),
+                            List::of);
             case BACKUP_FAILED ->
                     local(
                             "node/1",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.mirrors.MirrorWorkers;
+import io.ashlar.control.tasks.TaskRunner;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.metadata.state.MirrorPoint;
 import java.util.List;
@@ -108,16 +109,21 @@ class MirrorsApiTest {
         north.ok("PUT", "mirrors/shop", "{'volumes': ['db']}");
         north.down.addAll(Set.of(2, 3));
         south.down.addAll(Set.of(2, 3));
+        TaskRunner tasks = new TaskRunner(System::nanoTime);
         try (var _ =
-                        new MirrorWorkers(
-                                        north.api.operations().mirrorServices,
-                                        north.new FakeLocal())
-                                .start();
+                        tasks.start(
+                                new MirrorWorkers(
+                                                north.api.operations().mirrorServices,
+                                                north.new FakeLocal(),
+                                                tasks)
+                                        .task());
                 var _ =
-                        new MirrorWorkers(
-                                        south.api.operations().mirrorServices,
-                                        south.new FakeLocal())
-                                .start()) {
+                        tasks.start(
+                                new MirrorWorkers(
+                                                south.api.operations().mirrorServices,
+                                                south.new FakeLocal(),
+                                                tasks)
+                                        .task())) {
             south.await("ok");
             assertThat(south.ok("GET", "volumes/db", "").path("standbyOf").asString())
                     .isEqualTo("shop");

@@ -6,6 +6,7 @@ import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.NodeRecord;
@@ -21,16 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this node's devices equally full, and empties those that are draining or stay slow. It runs
- * a {@link BalanceRound} on its own thread whenever that may achieve something. It keeps no durable
- * state: the control state says where each replica is.
+ * a {@link BalanceRound} whenever that may achieve something. It keeps no durable state: the
+ * control state says where each replica is.
  */
-public final class DeviceBalancer implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(DeviceBalancer.class);
+public final class DeviceBalancer {
+
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     /** The pause after a round in which all moves failed. */
@@ -52,7 +51,7 @@ public final class DeviceBalancer implements AutoCloseable {
     private final Supplier<ControlState> view;
     private final ReplicationNode groups;
     private final Clock clock;
-    private final Thread thread;
+
     private final Map<PgId, Long> knownSizes = new HashMap<>();
     private long knownSinceNanos;
     private Inputs futile = new Inputs(List.of(), List.of(), Map.of());
@@ -65,12 +64,6 @@ public final class DeviceBalancer implements AutoCloseable {
         this.groups = groups;
         this.clock = clock;
         this.knownSinceNanos = clock.nanos();
-        this.thread = Thread.ofVirtual().name("device-balancer").unstarted(this::run);
-    }
-
-    public DeviceBalancer start() {
-        thread.start();
-        return this;
     }
 
     /** The draining devices whose replicas do not fit on the other devices. Thread-safe. */
@@ -78,20 +71,9 @@ public final class DeviceBalancer implements AutoCloseable {
         return blockedDrains;
     }
 
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(INTERVAL);
-                try {
-                    balance(view.get());
-                } catch (RuntimeException e) {
-                    LOG.error("balancing the devices has failed, and will be retried", e);
-                    Thread.sleep(RETRY_DELAY);
-                }
-            }
-        } catch (InterruptedException _) {
-            // closed
-        }
+    public Task task() {
+        return Task.every("device balancing", INTERVAL, () -> balance(view.get()))
+                .withoutTimeLimit();
     }
 
     private void balance(ControlState state) throws InterruptedException {
@@ -183,10 +165,5 @@ public final class DeviceBalancer implements AutoCloseable {
         return now != null
                 && now.devices().equals(before.devices())
                 && now.settings().drainingDevices().equals(before.settings().drainingDevices());
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
     }
 }

@@ -2,11 +2,13 @@ package io.ashlar.node.devices;
 
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.control.core.Growth;
+import io.ashlar.control.tasks.Task;
 import io.ashlar.node.devices.UsageSamples.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -15,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Samples the devices' used space on its own thread, and keeps the samples in the file {@code
- * usage} in the metadata directory, one per line. They are only used for forecasts: a corrupt file
- * is discarded, and writes are not fsynced.
+ * Samples the devices' used space, and keeps the samples in the file {@code usage} in the metadata
+ * directory, one per line. They are only used for forecasts: a corrupt file is discarded, and
+ * writes are not fsynced.
  */
-public final class UsageRecorder implements AutoCloseable {
+public final class UsageRecorder {
     private static final Logger LOG = LoggerFactory.getLogger(UsageRecorder.class);
 
     /** Version 1 included other programs' files. */
@@ -30,38 +32,24 @@ public final class UsageRecorder implements AutoCloseable {
     private final Path file;
     private final Supplier<List<ChunkDevice>> devices;
     private final LongSupplier wallMillis;
-    private final Thread thread;
+
     private volatile UsageSamples samples;
 
-    private UsageRecorder(
+    public UsageRecorder(
             Path directory, Supplier<List<ChunkDevice>> devices, LongSupplier wallMillis) {
         this.file = directory.resolve("usage");
         this.devices = devices;
         this.wallMillis = wallMillis;
         this.samples = read(file);
-        this.thread = Thread.ofVirtual().name("usage").unstarted(this::run);
-    }
-
-    public static UsageRecorder start(
-            Path directory, Supplier<List<ChunkDevice>> devices, LongSupplier wallMillis) {
-        UsageRecorder recorder = new UsageRecorder(directory, devices, wallMillis);
-        recorder.thread.start();
-        return recorder;
     }
 
     public Growth growth() {
         return samples.growth();
     }
 
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(UsageSamples.INTERVAL_MILLIS_MIN);
-                sample();
-            }
-        } catch (InterruptedException e) {
-            // closed
-        }
+    public Task task() {
+        return Task.every(
+                "usage samples", Duration.ofMillis(UsageSamples.INTERVAL_MILLIS_MIN), this::sample);
     }
 
     private void sample() {
@@ -121,10 +109,5 @@ public final class UsageRecorder implements AutoCloseable {
             LOG.warn("{} is damaged ({}); the disk usage history starts over", file, e.toString());
             return UsageSamples.NONE;
         }
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
     }
 }

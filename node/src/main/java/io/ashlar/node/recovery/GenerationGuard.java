@@ -3,6 +3,7 @@ package io.ashlar.node.recovery;
 import io.ashlar.common.DurableFile;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Reason;
+import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.engine.Voter;
@@ -10,15 +11,13 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -28,16 +27,13 @@ import org.slf4j.LoggerFactory;
  * Stops a node whose cluster was recovered without it (docs/protocol.md, "Generations"). It could
  * form a majority with other such nodes, and serve old data.
  */
-public final class GenerationGuard implements AutoCloseable {
+public final class GenerationGuard {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationGuard.class);
-    private static final long POLL_SECONDS = 3;
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
     private final MetadataFiles files;
     private final ControlPlaneRepair repair;
     private final List<Voter> peers;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("generation").factory());
 
     /**
      * @param peers the other nodes, as the configuration and the last backup have them
@@ -88,12 +84,12 @@ public final class GenerationGuard implements AutoCloseable {
      *
      * @param fatal must end the process at once
      */
-    public GenerationGuard watch(
+    public Task task(
             MetadataClient metadata,
             long own,
             Predicate<ProcessId> isReachable,
             Consumer<String> fatal) {
-        Runnable poll =
+        Task.Work poll =
                 () -> {
                     Set<Voter> unreachable = unreachable(metadata, isReachable);
                     try {
@@ -104,8 +100,7 @@ public final class GenerationGuard implements AutoCloseable {
                         fatal.accept(String.valueOf(e.getMessage()));
                     }
                 };
-        var _ = timer.scheduleWithFixedDelay(poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
-        return this;
+        return Task.every("generation check", POLL_INTERVAL, poll).onPlatformThread();
     }
 
     /** Without a leader, the view of a node that has just started may have no nodes. */
@@ -117,10 +112,5 @@ public final class GenerationGuard implements AutoCloseable {
             }
         }
         return unreachable;
-    }
-
-    @Override
-    public void close() {
-        timer.shutdownNow();
     }
 }

@@ -5,11 +5,13 @@ import io.ashlar.chunkstore.RocksChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Reason;
+import io.ashlar.control.core.LocalDevice;
+import io.ashlar.control.tasks.Task;
+import io.ashlar.control.tasks.TaskRunner;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateBackup;
-import io.ashlar.control.core.LocalDevice;
 import io.ashlar.node.configuration.NodeConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,6 +52,7 @@ public final class StateBackups implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Runnable endWatch;
     private @Nullable Encoded encoded;
+    private List<TaskRunner.Running> running = List.of();
 
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed
     private record Encoded(StateBackup backup, byte[] bytes) {}
@@ -71,8 +74,8 @@ public final class StateBackups implements AutoCloseable {
                 metadata.watch(Runnable::run, _ -> all.forEach(writer -> writer.changes.release()));
     }
 
-    public StateBackups start() {
-        writers.forEach(writer -> writer.thread.start());
+    public StateBackups start(TaskRunner tasks) {
+        running = writers.stream().map(writer -> tasks.start(writer.task())).toList();
         return this;
     }
 
@@ -99,18 +102,12 @@ public final class StateBackups implements AutoCloseable {
         closed.countDown();
         writers.forEach(writer -> writer.changes.release());
         long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
-        try {
-            for (Writer writer : writers) {
-                writer.thread.join(Duration.ofNanos(deadline - System.nanoTime()));
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        running.forEach(task -> task.await(Duration.ofNanos(deadline - System.nanoTime())));
     }
 
     private final class Writer {
         final Semaphore changes = new Semaphore(0);
-        final Thread thread = Thread.ofPlatform().daemon().name("backup").unstarted(this::run);
+
         volatile Optional<String> problem = Optional.empty();
 
         private final Path path;
@@ -123,27 +120,24 @@ public final class StateBackups implements AutoCloseable {
             this.directory = new BackupDirectory(path);
         }
 
-        private void run() {
-            try {
-                boolean isLast = false;
-                while (!isLast) {
-                    var _ = changes.tryAcquire(RETRY_MILLIS, TimeUnit.MILLISECONDS);
-                    changes.drainPermits();
-                    isLast = closed.getCount() == 0;
-                    long began = System.nanoTime();
-                    if (writeIfBehind()) {
-                        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-                        long pause =
-                                Math.clamp(
-                                        millis * PAUSE_PER_WRITE_TIME,
-                                        PAUSE_MILLIS_MIN,
-                                        PAUSE_MILLIS_MAX);
-                        var _ = closed.await(pause, TimeUnit.MILLISECONDS);
-                    }
-                }
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
+        Task task() {
+            return Task.paced("state export to " + path, this::writeNext).onPlatformThread();
+        }
+
+        /** Waits within the step, since closing must end the wait without interrupting a write. */
+        private Duration writeNext() throws InterruptedException {
+            var _ = changes.tryAcquire(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            changes.drainPermits();
+            boolean isLast = closed.getCount() == 0;
+            long began = System.nanoTime();
+            if (writeIfBehind()) {
+                long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+                long pause =
+                        Math.clamp(
+                                millis * PAUSE_PER_WRITE_TIME, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
+                var _ = closed.await(pause, TimeUnit.MILLISECONDS);
             }
+            return isLast ? Task.END : Duration.ZERO;
         }
 
         /** A view that lacks this process's registration may be older than the backups. */

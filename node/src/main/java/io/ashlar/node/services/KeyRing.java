@@ -4,6 +4,7 @@ import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.KeyFile;
 import io.ashlar.common.crypt.KeyFileException;
 import io.ashlar.control.core.LocalKeys;
+import io.ashlar.control.tasks.Task;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -11,29 +12,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster keys from this node's key file. A thread reloads the file every two seconds, so added
+ * The cluster keys from this node's key file. A task reloads the file every two seconds, so added
  * keys take effect without a restart. If the file disappears, the loaded keys are kept.
  * Thread-safe.
  */
-public final class KeyRing implements AutoCloseable {
+public final class KeyRing {
     private static final Logger LOG = LoggerFactory.getLogger(KeyRing.class);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final Optional<Path> file;
-    private final Thread thread;
+
     private volatile LocalKeys state = LocalKeys.NONE;
 
     private KeyRing(Optional<Path> file) {
         this.file = file;
-        this.thread = Thread.ofVirtual().name("keys").unstarted(this::run);
     }
 
     public static KeyRing open(Optional<Path> file) {
         KeyRing ring = new KeyRing(file);
         ring.reload();
-        if (file.isPresent()) {
-            ring.thread.start();
-        }
+
         return ring;
     }
 
@@ -48,15 +46,8 @@ public final class KeyRing implements AutoCloseable {
         return state.keys();
     }
 
-    private void run() {
-        try {
-            while (true) {
-                Thread.sleep(INTERVAL);
-                reload();
-            }
-        } catch (InterruptedException e) {
-            // closed
-        }
+    public Task task() {
+        return Task.every("key file", INTERVAL, this::reload);
     }
 
     private synchronized void reload() {
@@ -77,10 +68,5 @@ public final class KeyRing implements AutoCloseable {
                 state = new LocalKeys(before.keys(), problem);
             }
         }
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
     }
 }

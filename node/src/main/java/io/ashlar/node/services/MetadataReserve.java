@@ -2,11 +2,11 @@ package io.ashlar.node.services;
 
 import io.ashlar.chunkstore.PreallocatedFile;
 import io.ashlar.common.Reason;
+import io.ashlar.control.tasks.Task;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * steps while the file system is full. A program that keeps filling it exhausts the reserve too,
  * except for a remainder that lets the node restart.
  */
-public final class MetadataReserve implements AutoCloseable {
+public final class MetadataReserve {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataReserve.class);
 
     private static final String FILE = "reserve";
@@ -41,13 +41,10 @@ public final class MetadataReserve implements AutoCloseable {
     private static final long RELEASE_PAUSE_MILLIS = 1000;
 
     private final Path directory;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread;
 
     /** The caller holds the directory's lock. */
     public MetadataReserve(Path directory) {
         this.directory = directory;
-        this.thread = Thread.ofPlatform().name("metadata-reserve").daemon().start(this::run);
     }
 
     /**
@@ -60,16 +57,13 @@ public final class MetadataReserve implements AutoCloseable {
         return Files.exists(directory.resolve(FILE));
     }
 
-    private void run() {
-        try {
-            boolean hasReleased;
-            do {
-                hasReleased = adjust(directory, KEPT_FOR_START_BYTES, RESERVE_BYTES);
-            } while (!closed.await(
-                    hasReleased ? RELEASE_PAUSE_MILLIS : checkMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException _) {
-            // an interrupt stops the thread
-        }
+    public Task task() {
+        return Task.paced("metadata reserve", this::check).onPlatformThread();
+    }
+
+    private Duration check() {
+        boolean hasReleased = adjust(directory, KEPT_FOR_START_BYTES, RESERVE_BYTES);
+        return Duration.ofMillis(hasReleased ? RELEASE_PAUSE_MILLIS : checkMillis());
     }
 
     private long checkMillis() {
@@ -97,15 +91,5 @@ public final class MetadataReserve implements AutoCloseable {
             LOG.debug("the reserve in {} cannot be changed: {}", directory, Reason.of(e));
         }
         return false;
-    }
-
-    @Override
-    public void close() {
-        closed.countDown();
-        try {
-            thread.join();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

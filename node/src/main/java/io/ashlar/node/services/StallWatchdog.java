@@ -1,6 +1,7 @@
 package io.ashlar.node.services;
 
 import io.ashlar.common.LogMarkers;
+import io.ashlar.control.tasks.Task;
 import io.ashlar.http.support.Diagnostics;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * traffic and does not lead Raft. To its peers that is an ordinary network failure, so a false
  * alarm costs one failover and no data. The node resumes when the stall ends.
  */
-public final class StallWatchdog implements AutoCloseable {
+public final class StallWatchdog {
     /** A stall is reported after 5 s. */
     private static final Duration INTERVAL = Duration.ofMillis(250);
 
@@ -25,7 +26,7 @@ public final class StallWatchdog implements AutoCloseable {
     private final StallDetector detector;
     private final Consumer<Boolean> suspendLiveness;
     private final Runnable stepDown;
-    private final Thread thread;
+
     private volatile List<String> stalled = List.of();
     private long checks;
     private long nextDumpCheck;
@@ -38,11 +39,6 @@ public final class StallWatchdog implements AutoCloseable {
         this.detector = detector;
         this.suspendLiveness = suspendLiveness;
         this.stepDown = stepDown;
-        this.thread = Thread.ofPlatform().daemon().name("stall-watchdog").unstarted(this::run);
-    }
-
-    public void start() {
-        thread.start();
     }
 
     /** Names of the stalled components. Any thread. */
@@ -50,17 +46,8 @@ public final class StallWatchdog implements AutoCloseable {
         return stalled;
     }
 
-    private void run() {
-        while (true) {
-            try {
-                Thread.sleep(INTERVAL);
-                check();
-            } catch (InterruptedException _) {
-                return;
-            } catch (RuntimeException e) {
-                LOG.warn("stall check failed", e);
-            }
-        }
+    public Task task() {
+        return Task.every("stall watchdog", INTERVAL, this::check).onPlatformThread();
     }
 
     private void check() {
@@ -82,16 +69,6 @@ public final class StallWatchdog implements AutoCloseable {
                 nextDumpCheck = checks + CHECKS_BETWEEN_DUMPS;
                 LOG.error(LogMarkers.MULTILINE, "thread dump:{}", Diagnostics.threadDump());
             }
-        }
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
-        try {
-            thread.join(Duration.ofSeconds(1));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
         }
     }
 }

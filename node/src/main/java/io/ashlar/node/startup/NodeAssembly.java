@@ -33,6 +33,8 @@ import io.ashlar.control.core.LocalKeys;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.mirrors.MirrorWorkers;
 import io.ashlar.control.snapshots.SnapshotScheduler;
+import io.ashlar.control.tasks.Task;
+import io.ashlar.control.tasks.TaskRunner;
 import io.ashlar.control.volumes.OwnerBalancer;
 import io.ashlar.http.ApiServer;
 import io.ashlar.http.client.HttpPeerClient;
@@ -145,6 +147,7 @@ public final class NodeAssembly implements AutoCloseable {
     private final BootTimeClock clock = new BootTimeClock();
     private final Environment env = Environment.system(clock);
     private final RandomSource random = env.random();
+    private final TaskRunner tasks = new TaskRunner(clock);
 
     /** The started components, most recent first. */
     private final Deque<Step> started = new ArrayDeque<>();
@@ -183,10 +186,15 @@ public final class NodeAssembly implements AutoCloseable {
         return part;
     }
 
+    private void run(Task task) {
+        opened(task.name(), tasks.start(task));
+    }
+
     private void start() {
         DescriptorBudget descriptors = DescriptorBudget.ofThisProcess(configuration);
         Preflight.check(configuration);
         LocalHealth health = opened("health", new LocalHealth(configuration, descriptors, clock));
+        health.add(() -> tasks.conditions(new LocalChecks(configuration.node())));
         Optional<Ucx> ucx = configuration.ucx().map(settings -> opened("UCX", openUcx(settings)));
         UUID bootId = BootId.read();
         NodeDirectory directory =
@@ -196,7 +204,7 @@ public final class NodeAssembly implements AutoCloseable {
                                 configuration.metadataDirectory(),
                                 configuration.cluster(),
                                 configuration.node()));
-        opened("metadata reserve", new MetadataReserve(configuration.metadataDirectory()));
+        run(new MetadataReserve(configuration.metadataDirectory()).task());
         DeviceSet devices =
                 opened(
                         "devices",
@@ -206,9 +214,9 @@ public final class NodeAssembly implements AutoCloseable {
         ProcessId self = new ProcessId(configuration.node(), incarnation);
         LOG.info("{} starts in cluster {}", self, configuration.cluster());
 
-        KeyRing keys = opened("keys", KeyRing.open(configuration.keyFile()));
-        Optional<NodeSecurity> security =
-                NodeSecurity.open(configuration).map(part -> opened("security", part));
+        KeyRing keys = KeyRing.open(configuration.keyFile());
+        run(keys.task());
+        Optional<NodeSecurity> security = NodeSecurity.open(configuration);
         ControlPlaneStart controlPlane =
                 ControlPlaneStart.prepare(
                         configuration,
@@ -230,11 +238,11 @@ public final class NodeAssembly implements AutoCloseable {
                                         metadata,
                                         () -> server.status().term(),
                                         devices::all)
-                                .start());
+                                .start(tasks));
         health.add(() -> new LocalChecks(configuration.node()).backups(backups.problems()));
         health.add(() ->
                 new LocalChecks(configuration.node()).stateSnapshots(server.snapshotProblem()));
-        security.ifPresent(part -> part.start(metadata));
+        security.ifPresent(part -> run(part.task(metadata)));
 
         Shards loops = opened("loops", Shards.create(configuration.eventLoops(), "ashlar"));
         Shards otherShards = opened("shards", Shards.create(2, "node"));
@@ -302,13 +310,11 @@ public final class NodeAssembly implements AutoCloseable {
                                         100 - configuration.limits().deviceNearlyFullPercent()));
         startTransport(transport);
         StallWatchdog stalls =
-                opened(
-                        "stall watchdog",
-                        new StallWatchdog(
-                                stallDetector(server, loops, livenessShard, controlShard),
-                                transport::suspendLiveness,
-                                server::stepDown));
-        stalls.start();
+                new StallWatchdog(
+                        stallDetector(server, loops, livenessShard, controlShard),
+                        transport::suspendLiveness,
+                        server::stepDown);
+        run(stalls.task());
         opened(
                 "peers",
                 metadata.watch(controlShard, state -> transport.peers(state.nodes().keySet()))
@@ -336,11 +342,10 @@ public final class NodeAssembly implements AutoCloseable {
         opened("groups", groups::stop);
         opened("latencies", groups.latencies().start(() -> sentBytes(transport))::run);
         health.add(() -> SlowChecks.of(groups.latencies().slowness().components()));
-        opened(
-                "generation",
+        run(
                 controlPlane
                         .guard()
-                        .watch(
+                        .task(
                                 metadata,
                                 controlPlane.generation(),
                                 groups::isReachable,
@@ -403,16 +408,11 @@ public final class NodeAssembly implements AutoCloseable {
                             ::run);
         }
 
-        opened(
-                "schedules",
-                new SnapshotScheduler(metadata, volumes.snapshots(), System::currentTimeMillis)
-                        .start());
+        run(new SnapshotScheduler(metadata, volumes.snapshots(), env::millis).task());
 
         startBackups(self, metadata, repositories, groups, volumes, controlShard);
-        DeviceBalancer balancer =
-                opened(
-                        "device balancer",
-                        new DeviceBalancer(self, metadata::state, groups, clock).start());
+        DeviceBalancer balancer = new DeviceBalancer(self, metadata::state, groups, clock);
+        run(balancer.task());
         health.add(() -> new LocalChecks(self.node()).deviceDrains(balancer.blockedDrains()));
 
         String target = "iqn.2026-11.io.ashlar:" + configuration.cluster();
@@ -424,12 +424,8 @@ public final class NodeAssembly implements AutoCloseable {
         metrics.addMemory(hostMemory, transport);
         Targets targets = startTargets(target, volumes.service(), loops, descriptors, hostMemory);
         UsageRecorder usage =
-                opened(
-                        "usage",
-                        UsageRecorder.start(
-                                configuration.metadataDirectory(),
-                                devices::working,
-                                System::currentTimeMillis));
+                new UsageRecorder(configuration.metadataDirectory(), devices::working, env::millis);
+        run(usage.task());
         RebuildMeter rebuilds =
                 new RebuildMeter(
                         self.node(),
@@ -496,12 +492,9 @@ public final class NodeAssembly implements AutoCloseable {
         BackupWorkers workers =
                 opened(
                         "backup workers",
-                        new BackupWorkers(self, metadata, repositories, contents, env));
+                        new BackupWorkers(self, metadata, repositories, contents, env, tasks));
         opened("backup assignments", metadata.watch(shard, workers::onState)::run);
-        opened(
-                "backup scheduler",
-                new BackupScheduler(metadata, volumes.snapshots(), groups::isReachable, env)
-                        .start());
+        run(new BackupScheduler(metadata, volumes.snapshots(), groups::isReachable, env).task());
     }
 
     private static StallDetector stallDetector(
@@ -664,12 +657,10 @@ public final class NodeAssembly implements AutoCloseable {
         } catch (IllegalStateException e) {
             throw OperatorException.start(String.valueOf(e.getMessage()), e);
         }
-        opened("event recorder", operations.eventRecorder.start());
+        run(operations.eventRecorder.task());
         opened("mirror peers", operations.mirrorServices.peers());
-        opened("mirror workers", new MirrorWorkers(operations.mirrorServices, local).start());
-        opened(
-                "owner balancer",
-                new OwnerBalancer(metadata, peers, local.moves(), local::links, clock).start());
+        run(new MirrorWorkers(operations.mirrorServices, local, tasks).task());
+        run(new OwnerBalancer(metadata, peers, local.moves(), local::links, clock).task());
     }
 
     /** Starts both front ends, which share one node-wide budget for in-flight data. */

@@ -3,16 +3,17 @@ package io.ashlar.node.startup;
 import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
+import io.ashlar.control.checks.LocalChecks;
+import io.ashlar.control.core.ApiSecurity;
+import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.NodeAdmission;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.OperatorException;
-import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.Security;
-import io.ashlar.control.checks.LocalChecks;
 import io.ashlar.replication.transport.TransportTls;
 import io.ashlar.security.CredentialException;
 import io.ashlar.security.CredentialFile;
@@ -24,31 +25,27 @@ import io.ashlar.security.TlsDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A secure node's credentials. A background thread renews the certificate, and records the node's
- * key in the control state if joining did not.
+ * A secure node's credentials. A task renews the certificate, and records the node's key in the
+ * control state if joining did not.
  */
-public final class NodeSecurity implements AutoCloseable {
+public final class NodeSecurity {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
 
     private final NodeConfiguration configuration;
     private final Security.Tls settings;
     private final NodeCredentials credentials;
     private final String localTokenHash;
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().daemon().name("certificate").factory());
+
     private volatile boolean isRecordingKey;
 
     private NodeSecurity(NodeConfiguration configuration, Security.Tls settings) {
@@ -147,17 +144,15 @@ public final class NodeSecurity implements AutoCloseable {
         return credentials.tls(peer -> NodeAdmission.refusal(metadata.state(), peer));
     }
 
-    void start(MetadataClient metadata) {
-        var _ = timer.scheduleWithFixedDelay(() -> tick(metadata), 1, 1, TimeUnit.SECONDS);
-    }
-
-    private void tick(MetadataClient metadata) {
-        try {
-            credentials.renewIfDue();
-            recordKey(metadata);
-        } catch (RuntimeException e) {
-            LOG.error("the certificate could not be renewed", e); // retried in a second
-        }
+    Task task(MetadataClient metadata) {
+        return Task.every(
+                        "certificate renewal",
+                        Duration.ofSeconds(1),
+                        () -> {
+                            credentials.renewIfDue();
+                            recordKey(metadata);
+                        })
+                .onPlatformThread();
     }
 
     private void recordKey(MetadataClient metadata) {
@@ -180,10 +175,5 @@ public final class NodeSecurity implements AutoCloseable {
                         isRecordingKey = false;
                     }
                 });
-    }
-
-    @Override
-    public void close() {
-        timer.shutdownNow();
     }
 }

@@ -2,6 +2,7 @@ package io.ashlar.node.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.control.tasks.TaskRunner;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.StateBackup;
@@ -51,7 +52,7 @@ final class StateBackupsTest {
                                     metadata,
                                     () -> 1,
                                     node::localDevices)
-                            .start()) {
+                            .start(new TaskRunner(System::nanoTime))) {
                 await(() -> isCurrent(good) && !backups.problems().isEmpty());
                 assertThat(backups.problems())
                         .singleElement()
@@ -83,7 +84,7 @@ final class StateBackupsTest {
                                     metadata,
                                     () -> 1,
                                     node::localDevices)
-                            .start()) {
+                            .start(new TaskRunner(System::nanoTime))) {
                 await(() -> isCurrent(good) && (isCurrent(gone) || !backups.problems().isEmpty()));
                 assertThat(gone).isEmptyDirectory();
                 assertThat(backups.problems()).singleElement().asString().contains("mounted");

@@ -20,24 +20,22 @@ class KeyRingTest {
     @Test
     void looksAtTheFileAgainAndAgain() throws IOException, KeyFileException {
         Path file = directory.resolve("keys");
-        try (KeyRing ring = KeyRing.open(Optional.of(file))) {
-            assertThat(ring.read().keys().ids()).isEmpty();
-            assertThat(ring.read().problem().orElseThrow()).contains("no such file");
-            KeyId first = KeyFile.add(file);
-            assertThat(ring.read().keys().ids()).containsExactly(first);
-            assertThat(ring.read().problem()).isEmpty();
-            KeyId second = KeyFile.add(file);
-            assertThat(ring.read().keys().ids()).containsExactly(first, second);
-            Files.delete(file);
-            assertThat(ring.read().keys().ids()).containsExactly(first, second);
-            assertThat(ring.read().problem()).isPresent();
-        }
+        KeyRing ring = KeyRing.open(Optional.of(file));
+        assertThat(ring.read().keys().ids()).isEmpty();
+        assertThat(ring.read().problem().orElseThrow()).contains("no such file");
+        KeyId first = KeyFile.add(file);
+        assertThat(ring.read().keys().ids()).containsExactly(first);
+        assertThat(ring.read().problem()).isEmpty();
+        KeyId second = KeyFile.add(file);
+        assertThat(ring.read().keys().ids()).containsExactly(first, second);
+        Files.delete(file);
+        assertThat(ring.read().keys().ids()).containsExactly(first, second);
+        assertThat(ring.read().problem()).isPresent();
     }
 
     @Test
     void withoutAFileThereIsNoKeyAndNoProblem() {
-        try (KeyRing ring = KeyRing.open(Optional.empty())) {
-            assertThat(ring.read()).isEqualTo(LocalKeys.NONE);
-        }
+        KeyRing ring = KeyRing.open(Optional.empty());
+        assertThat(ring.read()).isEqualTo(LocalKeys.NONE);
     }
 }

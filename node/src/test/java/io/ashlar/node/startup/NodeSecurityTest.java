@@ -46,9 +46,7 @@ class NodeSecurityTest {
                 security: {directory: tls}
                 """;
         Path file = Files.writeString(node.resolve("node.yaml"), text.formatted(Fixtures.CLUSTER));
-        try (NodeSecurity security =
-                NodeSecurity.open(ConfigurationFile.read(file)).orElseThrow()) {
-            return security.conditions();
-        }
+        NodeSecurity security = NodeSecurity.open(ConfigurationFile.read(file)).orElseThrow();
+        return security.conditions();
     }
 }
