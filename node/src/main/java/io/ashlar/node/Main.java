@@ -5,6 +5,7 @@ import io.ashlar.common.NativeLibraries;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.configuration.FileNames;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.logging.Logging;
 import io.ashlar.node.startup.NodeAssembly;
 import io.ashlar.node.startup.Umask;

@@ -1,6 +1,7 @@
 package io.ashlar.http.support;
 
 import io.ashlar.common.Reason;
+import io.ashlar.common.WallClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -18,7 +19,7 @@ import java.time.Instant;
  *
  * @param log the current log file; the one before has {@code .1} appended
  */
-public record Diagnostics(Path configuration, Path log) {
+public record Diagnostics(Path configuration, Path log, WallClock clock) {
     private static final int CONFIGURATION_BYTES_MAX = 1 << 20;
 
     /**
@@ -51,7 +52,7 @@ public record Diagnostics(Path configuration, Path log) {
         }
     }
 
-    private static String system() {
+    private String system() {
         RuntimeMXBean jvm = ManagementFactory.getRuntimeMXBean();
         return """
         time           %s
@@ -64,7 +65,7 @@ public record Diagnostics(Path configuration, Path log) {
         jvm arguments  %s
         """
                 .formatted(
-                        Instant.now(),
+                        Instant.ofEpochMilli(clock.millis()),
                         Instant.ofEpochMilli(jvm.getStartTime()),
                         System.getProperty("os.name"),
                         System.getProperty("os.version"),

@@ -2,6 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.WallClock;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.support.Diagnostics;
 import io.ashlar.security.Secrets;
@@ -35,7 +36,7 @@ class SupportBundleTest extends ApiFixture {
         diagnostics =
                 new Diagnostics(
                         Files.writeString(directory.resolve("node.yaml"), "node: 1\n"),
-                        Files.writeString(directory.resolve("node.log"), text));
+                        Files.writeString(directory.resolve("node.log"), text), WallClock.system());
     }
 
     @Test

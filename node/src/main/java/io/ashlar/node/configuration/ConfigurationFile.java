@@ -7,7 +7,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.SavedText;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.Limits;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.nvme.NvmeTargetConfig;
 import java.io.IOException;

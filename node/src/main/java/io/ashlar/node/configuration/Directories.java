@@ -1,6 +1,8 @@
 package io.ashlar.node.configuration;
 
+import io.ashlar.common.ByteSize;
 import io.ashlar.common.Reason;
+import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
@@ -62,4 +64,39 @@ public final class Directories {
         }
         return path;
     }
+
+    /** Rejects a disk with too little free space. */
+    public static void checkSpace(
+            NodeConfiguration configuration, String key, Path directory, long bytesMin) {
+        long usable;
+        try {
+            usable = Files.getFileStore(directory).getUsableSpace();
+        } catch (IOException e) {
+            throw OperatorException.start(
+                    configuration.file()
+                            + ": "
+                            + key
+                            + ": "
+                            + directory
+                            + " is not readable: "
+                            + Reason.of(e)
+                            + "; check the disk",
+                    e);
+        }
+        if (usable < bytesMin) {
+            throw OperatorException.start(
+                    configuration.file()
+                            + ": "
+                            + key
+                            + ": the disk of "
+                            + directory
+                            + " is full: "
+                            + ByteSize.format(usable)
+                            + " free, "
+                            + ByteSize.format(bytesMin)
+                            + " needed; free space, or name a directory on another disk");
+        }
+    }
+
+
 }

@@ -1,6 +1,6 @@
 package io.ashlar.node.configuration;
 
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.RocksChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.Reason;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.configuration.Directories;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.identity.NodeDirectory;

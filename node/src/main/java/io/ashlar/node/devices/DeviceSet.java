@@ -10,12 +10,12 @@ import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Reason;
-import io.ashlar.node.OperatorException;
 import io.ashlar.control.core.LocalDevice;
+import io.ashlar.node.configuration.Directories;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.devices.DeviceLayout.Action;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.identity.NodeDirectory;
-import io.ashlar.node.startup.Preflight;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -229,7 +229,7 @@ public final class DeviceSet implements AutoCloseable {
 
     private DeviceId format(Path path) {
         DeviceConfig config = config(path);
-        Preflight.space(configuration, "dataDirectories", path, config.reserveBytes());
+        Directories.checkSpace(configuration, "dataDirectories", path, config.reserveBytes());
         // An older build would not open the further parts.
         if (configuration.dataDirectories().contains(path) && !directory.mayRollBack()) {
             DiskParts.create(path, configuration.limits().deviceBytes());

@@ -1,6 +1,6 @@
 package io.ashlar.node.identity;
 
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PrivateDirectory;
 import io.ashlar.common.RandomSource;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

@@ -1,7 +1,7 @@
 package io.ashlar.node.identity;
 
 import io.ashlar.common.Crc32c;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -7,7 +7,6 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.control.health.VolumeMetrics;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.node.startup.NodeSecurity;
 import io.ashlar.replication.ReplicationCounters;
 import io.ashlar.replication.ReplicationNode;
 import io.ashlar.replication.transport.TcpTransport;
@@ -27,9 +26,11 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.lang.management.ManagementFactory;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** The node's metrics, in Prometheus' text format. */
@@ -161,10 +162,10 @@ public final class Metrics implements AutoCloseable {
                                 .register(registry));
     }
 
-    public void add(NodeSecurity security) {
+    public void addCertificate(Supplier<Instant> end) {
         Gauge.builder(
                         "ashlar.certificate.expiry.timestamp",
-                        () -> security.certificateEnd().getEpochSecond())
+                        () -> end.get().getEpochSecond())
                 .baseUnit("seconds")
                 .description("when this node's certificate expires, in Unix time")
                 .register(registry);

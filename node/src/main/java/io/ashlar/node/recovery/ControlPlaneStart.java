@@ -16,7 +16,7 @@ import io.ashlar.metadata.state.AuditEntry;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.replication.StoredReplicas;
 import java.io.IOException;

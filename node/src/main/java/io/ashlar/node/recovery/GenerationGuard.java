@@ -8,7 +8,7 @@ import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.ashlar.node.recovery;
 
 import io.ashlar.common.Reason;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.configuration.NodeConfiguration;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

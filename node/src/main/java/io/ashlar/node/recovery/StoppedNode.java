@@ -12,7 +12,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.Security;
 import io.ashlar.node.identity.BootId;

@@ -3,7 +3,7 @@ package io.ashlar.node.startup;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.ashlar.chunkstore.DiskParts;
 import io.ashlar.iscsi.IscsiLimits;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.http.ApiServer;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.nvme.NvmeTargetConfig;

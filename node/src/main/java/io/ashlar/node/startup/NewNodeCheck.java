@@ -4,9 +4,10 @@ import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.RocksChunkDevice;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Reason;
-import io.ashlar.node.OperatorException;
 import io.ashlar.node.configuration.ConfigurationFile;
+import io.ashlar.node.configuration.Directories;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.logging.Logging;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +59,7 @@ public final class NewNodeCheck {
                 if (!isRejoin || !holdsOwnDevice(configuration, data)) {
                     checkEmpty(data);
                     long reserve = configuration.limits().deviceReserveBytes();
-                    Preflight.space(configuration, "dataDirectories", data, reserve);
+                    Directories.checkSpace(configuration, "dataDirectories", data, reserve);
                 }
                 Path other = fileSystems.putIfAbsent(Files.getAttribute(data, "unix:dev"), data);
                 if (other != null) {

@@ -58,7 +58,7 @@ import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.UcxSettings;
 import io.ashlar.node.devices.DeviceBalancer;
@@ -210,7 +210,7 @@ public final class NodeAssembly implements AutoCloseable {
                         "devices",
                         DeviceSet.open(
                                 configuration, directory, descriptors.indexFiles(), clock, random));
-        long incarnation = directory.nextIncarnation(System.currentTimeMillis(), random);
+        long incarnation = directory.nextIncarnation(env.millis(), random);
         ProcessId self = new ProcessId(configuration.node(), incarnation);
         LOG.info("{} starts in cluster {}", self, configuration.cluster());
 
@@ -334,7 +334,7 @@ public final class NodeAssembly implements AutoCloseable {
                         self.node(),
                         metadata,
                         groups::scrubs,
-                        System::currentTimeMillis,
+                        env::millis,
                         controlShard);
         groups.useScrubHistory(scrubs::historyOf);
         opened("scrub progress", scrubs.start()::run);
@@ -379,7 +379,7 @@ public final class NodeAssembly implements AutoCloseable {
                 new ControlLoop(
                                         configuration.node(),
                                         clock,
-                                        System::currentTimeMillis,
+                                        env::millis,
                                         controlShard,
                                         metadata,
                                         groups::isReachable,
@@ -418,7 +418,7 @@ public final class NodeAssembly implements AutoCloseable {
         String target = "iqn.2026-11.io.ashlar:" + configuration.cluster();
         Metrics metrics = opened("metrics", new Metrics(self, metadata, groups, volumes.moves()));
         devices.working().forEach(metrics::add);
-        security.ifPresent(metrics::add);
+        security.ifPresent(part -> metrics.addCertificate(part::certificateEnd));
         security.ifPresent(part -> health.add(part::conditions));
         MemoryBudget hostMemory = new MemoryBudget(MemoryShares.BUDGET_BYTES);
         metrics.addMemory(hostMemory, transport);
@@ -648,7 +648,7 @@ public final class NodeAssembly implements AutoCloseable {
                         peers,
                         (name, link, token) -> new HttpPeerClient(name, link, token, clock),
                         security);
-        var diagnostics = new Diagnostics(configuration.file(), configuration.log().file());
+        var diagnostics = new Diagnostics(configuration.file(), configuration.log().file(), env.wallClock());
         AdminApi api = new AdminApi(operations, peers, diagnostics::addTo);
         try {
             opened(

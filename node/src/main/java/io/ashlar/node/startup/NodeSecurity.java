@@ -11,7 +11,7 @@ import io.ashlar.metadata.NodeAdmission;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.Security;
 import io.ashlar.replication.transport.TransportTls;

@@ -1,17 +1,15 @@
 package io.ashlar.node.startup;
 
-import io.ashlar.common.ByteSize;
-import io.ashlar.common.Reason;
-import io.ashlar.node.OperatorException;
 import io.ashlar.common.HostPort;
+import io.ashlar.node.configuration.Directories;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.services.MetadataReserve;
 import io.ashlar.nvme.NvmeTarget;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +18,7 @@ import java.util.Optional;
  * Checks ports and disks before anything is opened, so that common problems give a one-line error
  * and change nothing. Other problems are reported by the component that hits them.
  */
-public final class Preflight {
+final class Preflight {
     /** Free space that the Raft log and the state files need at the first start. */
     private static final long METADATA_BYTES_MIN = 64L << 20;
 
@@ -39,7 +37,7 @@ public final class Preflight {
         Path metadata = configuration.metadataDirectory();
         boolean hasReserve = MetadataReserve.releaseForStart(metadata);
         long bytesMin = hasReserve ? MetadataReserve.FREE_BYTES_MIN : METADATA_BYTES_MIN;
-        space(configuration, "metadataDirectory", metadata, bytesMin);
+        Directories.checkSpace(configuration, "metadataDirectory", metadata, bytesMin);
     }
 
     private static void rdma(NodeConfiguration configuration) {
@@ -96,36 +94,5 @@ public final class Preflight {
         }
     }
 
-    /** Rejects a disk with too little free space. */
-    public static void space(
-            NodeConfiguration configuration, String key, Path directory, long bytesMin) {
-        long usable;
-        try {
-            usable = Files.getFileStore(directory).getUsableSpace();
-        } catch (IOException e) {
-            throw OperatorException.start(
-                    configuration.file()
-                            + ": "
-                            + key
-                            + ": "
-                            + directory
-                            + " is not readable: "
-                            + Reason.of(e)
-                            + "; check the disk",
-                    e);
-        }
-        if (usable < bytesMin) {
-            throw OperatorException.start(
-                    configuration.file()
-                            + ": "
-                            + key
-                            + ": the disk of "
-                            + directory
-                            + " is full: "
-                            + ByteSize.format(usable)
-                            + " free, "
-                            + ByteSize.format(bytesMin)
-                            + " needed; free space, or name a directory on another disk");
-        }
-    }
+
 }

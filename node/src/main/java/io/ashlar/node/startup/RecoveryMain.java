@@ -5,7 +5,7 @@ import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.Survey;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.logging.Logging;
 import io.ashlar.node.recovery.RecoveryStart;

@@ -9,7 +9,7 @@ import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ControllerRanges;
 import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.UUID;

@@ -13,7 +13,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.testsupport.Fixtures;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.common.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;

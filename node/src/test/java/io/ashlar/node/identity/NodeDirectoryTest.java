@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.common.Build;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.RandomSource;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.ashlar.metadata.state.ControllerRanges;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.Fixtures;
-import io.ashlar.node.OperatorException;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.QueueShard;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.ashlar.node;
+package io.ashlar.node.exit;
 
 import org.jspecify.annotations.Nullable;
 
