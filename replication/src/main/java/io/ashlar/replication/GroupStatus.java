@@ -28,7 +28,7 @@ public record GroupStatus(
         /** The new primary, making all members identical before it serves. */
         RECONCILING,
         /** An in-sync member other than the primary. */
-        BACKUP,
+        SECONDARY,
         /** Catching up. */
         LEARNER,
         /** Neither a member nor a learner. */

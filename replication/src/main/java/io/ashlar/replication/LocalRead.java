@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read that tries the backup on the owner's node before the primary. It is cancelled on the
- * owner's shard; the backup replies on the group's shard.
+ * A read that tries the secondary on the owner's node before the primary. It is cancelled on the
+ * owner's shard; the secondary replies on the group's shard.
  */
 final class LocalRead implements Shard.Cancellable {
     private final PgRequest.Read read;
@@ -18,7 +18,7 @@ final class LocalRead implements Shard.Cancellable {
     private volatile Shard.@Nullable Cancellable forwarded;
 
     /**
-     * @param primaries the fallback if the backup declines
+     * @param primaries the fallback if the secondary declines
      * @param shard runs {@code done}
      */
     LocalRead(PgRequest.Read read, BlockGroups primaries, Shard shard, Consumer<PgReply> done) {
@@ -28,7 +28,7 @@ final class LocalRead implements Shard.Cancellable {
         this.done = done;
     }
 
-    /** Handles the backup's reply; empty if it declined. */
+    /** Handles the secondary's reply; empty if it declined. */
     void onAnswer(Optional<PgReply> reply) {
         if (isCancelled) {
             return;

@@ -17,13 +17,13 @@ public record PgRules(Set<Rule> off) {
         LEASE_FROM_SENT,
         /** A heartbeat reply counts only once the primary's view has reached the index in it. */
         LEASE_INDEX,
-        /** A backup answers no heartbeat of a primary while its takeover request is pending. */
+        /** A secondary answers no heartbeat of a primary while its takeover request is pending. */
         LEASE_WITHHELD,
         /** A node that reports itself isolated gets no lease, and others take over from it. */
         DEAF_IS_SILENT,
         /** An isolated node removes no member and requests no takeover. */
         DEAF_JUDGES_NOBODY,
-        /** A backup waits for the grace period before it takes over. */
+        /** A secondary waits for the grace period before it takes over. */
         GRACE,
         /** A proposed configuration constrains its proposer immediately. */
         BIND_PROPOSAL,
@@ -182,7 +182,7 @@ public record PgRules(Set<Rule> off) {
         SPLIT_BEFORE_PROMISE,
         /** A group is opened only once the local replicas of its ancestors have been split. */
         SPLIT_BEFORE_CHILD,
-        /** A backup's read lease expires before its primary's lease. */
+        /** A secondary's read lease expires before its primary's lease. */
         LOAN_IN_LEASE,
         /** A read lease starts when it was requested, not when the grant arrived. */
         LOAN_FROM_ASKED,
@@ -192,11 +192,11 @@ public record PgRules(Set<Rule> off) {
         LOAN_INHERITED,
         /** An access epoch is confirmed only when all read leases are revoked. */
         LOAN_RECALLED,
-        /** A read lease is granted only to a backup whose view has all confirmed access epochs. */
+        /** A read lease is granted only to a secondary whose view has all confirmed access epochs. */
         LOAN_VIEW,
-        /** A backup does not serve blocks with an entry that it does not know to be committed. */
+        /** A secondary does not serve blocks with an entry that it does not know to be committed. */
         NEAR_DECIDED,
-        /** A backup checks its lease and uncommitted entries after the data was fetched. */
+        /** A secondary checks its lease and uncommitted entries after the data was fetched. */
         NEAR_CHECK
     }
 

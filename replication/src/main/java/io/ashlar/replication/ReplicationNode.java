@@ -295,7 +295,7 @@ public final class ReplicationNode implements BlockGroups {
 
     @Override
     public Shard.Cancellable submit(PgRequest request, Shard shard, Consumer<PgReply> done) {
-        if (request instanceof PgRequest.Read read && groups.isBackup(request.pg())) {
+        if (request instanceof PgRequest.Read read && groups.isSecondary(request.pg())) {
             LocalRead localRead = new LocalRead(read, clients, shard, done);
             groups.withGroup(
                     request.pg(),

@@ -8,7 +8,7 @@ import io.ashlar.common.Check;
  * @param heartbeatNanos the heartbeat interval
  * @param leaseNanos how long an acknowledged heartbeat lets a primary serve reads, from when it was
  *     sent
- * @param graceNanos how long a backup waits after its last heartbeat reply before it requests a
+ * @param graceNanos how long a secondary waits after its last heartbeat reply before it requests a
  *     takeover; exceeds the lease by more than the clock drift in that time
  * @param tickNanos the timer resolution
  * @param resendNanos the retransmission interval
@@ -19,7 +19,7 @@ import io.ashlar.common.Check;
  * @param copyBytesInFlight the limit of unacknowledged catch-up bytes per group and learner
  * @param learnBytesInFlight the limit of catch-up bytes in flight to one process, over all groups,
  *     for up to four devices; each source may always send one message
- * @param stableNanos how long a backup must have been responsive before it is made primary by a
+ * @param stableNanos how long a secondary must have been responsive before it is made primary by a
  *     hand-over
  * @param handOversMax the limit of concurrent hand-overs per process
  * @param reconcileBytes the memory budget of all reconciling groups of a process
@@ -54,7 +54,7 @@ public record ReplicationSettings(
     }
 
     /**
-     * The duration of a backup's read lease: half a lease, so that a primary whose own lease is a
+     * The duration of a secondary's read lease: half a lease, so that a primary whose own lease is a
      * few heartbeats old can still grant one.
      */
     public long readLeaseNanos() {

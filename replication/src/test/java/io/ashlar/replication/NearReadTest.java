@@ -52,15 +52,15 @@ class NearReadTest {
 
     /** The point of it: nobody else is asked. */
     @Test
-    void whatTheBackupAnswersIsTheAnswer() {
+    void whatTheSecondaryAnswersIsTheAnswer() {
         read().onAnswer(Optional.of(PgReply.DONE));
         assertThat(replies).containsExactly(PgReply.DONE);
         assertThat(primaries).isEmpty();
     }
 
-    /** A backup that is not sure says nothing, and the owner still gets its answer. */
+    /** A secondary that is not sure says nothing, and the owner still gets its answer. */
     @Test
-    void whatTheBackupDoesNotAnswerIsForThePrimary() {
+    void whatTheSecondaryDoesNotAnswerIsForThePrimary() {
         read().onAnswer(Optional.empty());
         assertThat(replies).isEmpty();
         primaries.getFirst().accept(PgReply.DONE);

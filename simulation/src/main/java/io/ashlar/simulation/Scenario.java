@@ -85,7 +85,7 @@ public enum Scenario {
                     drawn.on(3, 3, 1, 1),
                     FaultKind.ISOLATE_PRIMARY_BLIND,
                     FaultKind.DELAY_ANSWERS_TO_BLIND_PRIMARY)),
-    /** A backup's new process replies in place of its former one. */
+    /** A secondary's new process replies in place of its former one. */
     RESTARTED_BACKUP(drawn -> hectic(drawn.on(3, 2, 1, 1), FaultKind.RESTART_BESIDE_BLIND_PRIMARY)),
     /** A deposed primary whose first messages arrive long after its successor's. */
     LATE_RECONCILE(drawn -> hectic(drawn.on(5, 5, 1, 1), FaultKind.DELAY_NEW_PRIMARY)),
@@ -246,7 +246,7 @@ public enum Scenario {
                             FaultKind.STALL),
             Scenario::restless),
     /**
-     * Backups that serve local reads, under every fault that removes them or changes their primary.
+     * Secondaries that serve local reads, under every fault that removes them or changes their primary.
      */
     NEAR_READS(
             drawn ->
@@ -263,7 +263,7 @@ public enum Scenario {
                                     FaultKind.FAIL_DISK)
                             .withReaders(),
             Scenario::restless),
-    /** Backups that are removed without notice while they still hold read leases. */
+    /** Secondaries that are removed without notice while they still hold read leases. */
     BLIND_BACKUP(
             drawn ->
                     hectic(
@@ -274,7 +274,7 @@ public enum Scenario {
                                     FaultKind.MOVE_OWNER)
                             .withReaders(),
             Scenario::restless),
-    /** Uncommitted writes at backups that serve local reads. */
+    /** Uncommitted writes at secondaries that serve local reads. */
     UNDECIDED_READS(drawn ->
             hectic(drawn.on(3, 3, 1, 1), FaultKind.STRAND_PRIMARY, FaultKind.MOVE_OWNER)
                     .withReaders()),

@@ -30,10 +30,10 @@ final class ForwardedWriteTest {
                     new ReplicationProgram(PgRules.ALL, ReplicationSettings.DEFAULT),
                     false);
     private final SimWorld world = cluster.world();
-    private final List<Class<?>> toBackup = new ArrayList<>();
+    private final List<Class<?>> toSecondary = new ArrayList<>();
     private final ScriptedVolume volume;
     private final PgConfig group;
-    private final NodeId backup;
+    private final NodeId secondary;
 
     ForwardedWriteTest() {
         cluster.setWorking(false);
@@ -41,15 +41,15 @@ final class ForwardedWriteTest {
         volume = new ScriptedVolume(cluster, 1, 16 * Sizes.BLOCK_BYTES);
         world.runFor(SimWorld.SECOND);
         group = cluster.newest().placementGroups().get(volume.groupOf(0));
-        backup =
+        secondary =
                 group.members().keySet().stream()
                         .filter(node -> !node.equals(group.primary()))
                         .findFirst()
                         .orElseThrow();
         cluster.network()
                 .observe((_, to, message) -> {
-                    if (to.equals(backup) && isEntry(message)) {
-                        toBackup.add(message.getClass());
+                    if (to.equals(secondary) && isEntry(message)) {
+                        toSecondary.add(message.getClass());
                     }
                 });
     }
@@ -61,11 +61,11 @@ final class ForwardedWriteTest {
 
     @Test
     void theSenderStoresItsOwnCopy() {
-        Payload written = volume.write(backup, 0);
+        Payload written = volume.write(secondary, 0);
 
-        assertThat(toBackup).containsExactly(ForwardMessage.PrepareByReference.class);
+        assertThat(toSecondary).containsExactly(ForwardMessage.PrepareByReference.class);
         cluster.kill(group.primary());
-        assertThat(volume.read(backup, 0))
+        assertThat(volume.read(secondary, 0))
                 .isInstanceOfSatisfying(
                         PgReply.Done.class, read -> assertThat(read.data()).isEqualTo(written));
     }
@@ -73,21 +73,21 @@ final class ForwardedWriteTest {
     /** Protects the group from waiting for the resend timer when an owner gives a write up. */
     @Test
     void aSenderThatHasDroppedTheRequestGetsTheDataAtOnce() {
-        cluster.network().stall(group.primary(), backup, 400 * SimWorld.MILLI);
-        SimNode.Life life = Objects.requireNonNull(cluster.simNode(backup).life());
+        cluster.network().stall(group.primary(), secondary, 400 * SimWorld.MILLI);
+        SimNode.Life life = Objects.requireNonNull(cluster.simNode(secondary).life());
         Shard.Cancellable request =
                 life.program()
                         .groups()
                         .submit(volume.writeOf(0), life.process().shard("script"), _ -> {});
-        assertThat(world.runUntil(() -> !toBackup.isEmpty(), SimWorld.SECOND)).isTrue();
+        assertThat(world.runUntil(() -> !toSecondary.isEmpty(), SimWorld.SECOND)).isTrue();
         request.cancel();
         cluster.scrub(); // any new view removes cancelled requests
 
-        assertThat(world.runUntil(() -> toBackup.size() > 1, SimWorld.SECOND)).isTrue();
-        assertThat(toBackup)
+        assertThat(world.runUntil(() -> toSecondary.size() > 1, SimWorld.SECOND)).isTrue();
+        assertThat(toSecondary)
                 .containsExactly(
                         ForwardMessage.PrepareByReference.class, GroupMessage.Prepare.class);
-        volume.write(backup, 0);
+        volume.write(secondary, 0);
         assertThat(cluster.newest().placementGroups().get(group.id()).epoch())
                 .isEqualTo(group.epoch());
     }

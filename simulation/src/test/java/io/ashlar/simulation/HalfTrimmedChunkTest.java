@@ -98,17 +98,17 @@ final class HalfTrimmedChunkTest {
         assertThat(world.runUntil(() -> reply.get() != null, LONG)).isTrue();
         assertThat(reply.get()).isInstanceOf(PgReply.Done.class);
 
-        List<NodeId> backups =
+        List<NodeId> secondaries =
                 group.members().keySet().stream()
                         .filter(node -> !node.equals(group.primary()))
                         .toList();
-        cluster.network().stall(group.primary(), backups.getFirst(), LONG);
+        cluster.network().stall(group.primary(), secondaries.getFirst(), LONG);
         cluster.submit(new Command.DeleteVolume(volume, 1));
         world.runFor(200 * SimWorld.MILLI);
         cluster.kill(group.primary());
-        cluster.pause(backups.getLast()); // the other one asks for the lead first
+        cluster.pause(secondaries.getLast()); // the other one asks for the lead first
         world.runFor(5 * SimWorld.SECOND);
-        cluster.resume(backups.getLast());
+        cluster.resume(secondaries.getLast());
         world.runFor(5 * SimWorld.SECOND);
         cluster.healAllFaults();
         cluster.convergence().await(LONG);

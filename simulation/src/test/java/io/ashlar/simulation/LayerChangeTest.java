@@ -75,18 +75,18 @@ final class LayerChangeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aBackupWhoseViewLacksTheEndOfAFlattenDoesNotSeeIt(boolean hasRule) {
+    void aSecondaryWhoseViewLacksTheEndOfAFlattenDoesNotSeeIt(boolean hasRule) {
         // Protects hosts on a node that serves reads with a read lease.
         start(Rule.RECLAIM_AFTER_LEASES, hasRule);
         VolumeId clone = cloneOfChangedSource();
-        NodeId backup = cluster.nodes().getLast();
+        NodeId secondary = cluster.nodes().getLast();
         cluster.log()
                 .observe(state -> {
                     if (state.volumes().get(clone).layers().below().isEmpty()) {
-                        cluster.freezeView(backup, SECOND);
+                        cluster.freezeView(secondary, SECOND);
                     }
                 });
-        await(submit(backup, reading(clone))); // asks for a read lease
+        await(submit(secondary, reading(clone))); // asks for a read lease
         world.runFor(10 * MILLI);
         startFlatten(clone);
         boolean isSeen = false;
@@ -94,7 +94,7 @@ final class LayerChangeTest {
         for (long end = world.nowNanos() + 2 * SECOND;
                 world.nowNanos() < end;
                 world.runFor(MILLI)) {
-            isSeen |= await(submit(backup, reading(clone))).data().toByteArray()[0] == LATER;
+            isSeen |= await(submit(secondary, reading(clone))).data().toByteArray()[0] == LATER;
         }
 
         assertThat(volumes.record(clone).layers().below()).isEmpty();

@@ -95,11 +95,11 @@ final class SparseVolumeTest {
         assertThat(volume.list(primary, 0, CHUNKS).chunks()).isEmpty();
     }
 
-    /** The primary's store is empty already, but a backup that may lead next still has the data. */
+    /** The primary's store is empty already, but a secondary that may lead next still has the data. */
     @Test
     void aTrimWaitsForAnUncommittedTrimOfItsRange() {
         volume.write(primary, 3);
-        backups().forEach(node -> cluster.network().stall(primary, node, 500 * SimWorld.MILLI));
+        secondaries().forEach(node -> cluster.network().stall(primary, node, 500 * SimWorld.MILLI));
         AtomicReference<PgReply> first = startTrim(3);
         cluster.world().runFor(200 * SimWorld.MILLI);
         AtomicReference<PgReply> second = startTrim(3);
@@ -116,9 +116,9 @@ final class SparseVolumeTest {
     void aPrimaryWithoutALeaseDoesNotAcknowledgeATrim() {
         volume.write(primary, 0);
         cluster.freezeView(primary, 60 * SimWorld.SECOND);
-        for (NodeId backup : backups()) {
-            cluster.network().cut(primary, backup);
-            cluster.network().cut(backup, primary);
+        for (NodeId secondary : secondaries()) {
+            cluster.network().cut(primary, secondary);
+            cluster.network().cut(secondary, primary);
         }
         cluster.world().runFor(1_700 * SimWorld.MILLI);
 
@@ -128,7 +128,7 @@ final class SparseVolumeTest {
         assertThat(reply).hasNullValue();
     }
 
-    private List<NodeId> backups() {
+    private List<NodeId> secondaries() {
         return group.members().keySet().stream().filter(node -> !node.equals(primary)).toList();
     }
 

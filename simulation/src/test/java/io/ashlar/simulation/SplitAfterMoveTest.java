@@ -58,15 +58,15 @@ final class SplitAfterMoveTest {
         cluster.convergence().quiesce(LONG);
         PgConfig parent = cluster.log().newest().placementGroups().values().iterator().next();
         Member primary = parent.members().get(parent.primary());
-        Member backup =
+        Member secondary =
                 parent.members().values().stream()
                         .filter(m -> !m.equals(primary))
                         .findFirst()
                         .orElseThrow();
-        NodeId node = backup.node();
+        NodeId node = secondary.node();
         SimDisk target =
                 cluster.simNode(node).disks().stream()
-                        .filter(disk -> !disk.id().equals(backup.device()))
+                        .filter(disk -> !disk.id().equals(secondary.device()))
                         .findFirst()
                         .orElseThrow();
         ReplicationNode groups = (ReplicationNode) cluster.simNode(node).life().program().groups();

@@ -198,7 +198,7 @@ final class GroupRules {
 
     /**
      * The primary released its lease before proposing this, so there is no wait for it to expire.
-     * It stays a member, and acknowledges the new term like any backup.
+     * It stays a member, and acknowledges the new term like any secondary.
      */
     private static Result handOver(
             Step step, PgConfig group, ProcessId proposer, Change.HandOver change) {
@@ -213,7 +213,7 @@ final class GroupRules {
                             + group.id()
                             + ": "
                             + change.to()
-                            + " is no backup of it; hand over to one that is");
+                            + " is no secondary of it; hand over to one that is");
         }
         if (!step.state().isRegistered(heir.process())) {
             return step.rejected(
@@ -233,7 +233,7 @@ final class GroupRules {
                     Reason.STALE,
                     "placement group "
                             + group.id()
-                            + ": only a backup petitions, and "
+                            + ": only a secondary petitions, and "
                             + proposer
                             + " is none");
         }

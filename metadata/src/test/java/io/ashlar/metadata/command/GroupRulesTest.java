@@ -43,7 +43,7 @@ class GroupRulesTest {
     }
 
     @Test
-    void primaryRemovesBackupsAndStaysInLead() {
+    void primaryRemovesSecondariesAndStaysInLead() {
         cluster.applied(reconfigure(1, process(1, 10), new Change.Remove(nodes(2, 3))));
         assertThat(cluster.group().members().keySet()).isEqualTo(nodes(1));
         assertThat(cluster.group().epoch()).isEqualTo(2);
@@ -110,7 +110,7 @@ class GroupRulesTest {
     }
 
     @Test
-    void petitioningBackupLeadsWithoutTheFormerPrimary() {
+    void petitioningSecondaryLeadsWithoutTheFormerPrimary() {
         cluster.applied(reconfigure(1, process(3, 30), new Change.Petition()));
         assertThat(cluster.group().primary()).isEqualTo(new NodeId(3));
         assertThat(cluster.group().members().keySet()).isEqualTo(nodes(2, 3));
@@ -121,7 +121,7 @@ class GroupRulesTest {
     }
 
     @Test
-    void restartedBackupDoesNotPetition() {
+    void restartedSecondaryDoesNotPetition() {
         cluster.applied(new Command.RegisterNode(node(3, 31, "host3", 2)));
         cluster.rejected(STALE, reconfigure(1, process(3, 31), new Change.Petition()));
     }
@@ -257,7 +257,7 @@ class GroupRulesTest {
     }
 
     @Test
-    void aPrimaryHandsOverToABackupAndStaysAMember() {
+    void aPrimaryHandsOverToASecondaryAndStaysAMember() {
         cluster.rejected(STALE, reconfigure(1, process(2, 20), handOver(3)));
         cluster.rejected(INVALID, reconfigure(1, process(1, 10), handOver(1)));
         cluster.rejected(INVALID, reconfigure(1, process(1, 10), handOver(4)));

@@ -200,7 +200,7 @@ final class HealingSchedule {
             group.members().keySet().stream()
                     .filter(this::hears)
                     .findFirst()
-                    .ifPresent(backup -> change(group, backup, new Change.Petition()));
+                    .ifPresent(secondary -> change(group, secondary, new Change.Petition()));
             return;
         }
         TreeSet<NodeId> missing = new TreeSet<>(group.targets());

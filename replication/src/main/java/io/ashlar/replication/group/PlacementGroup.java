@@ -19,8 +19,8 @@ import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ScrubStatus;
-import io.ashlar.replication.group.backup.Follower;
-import io.ashlar.replication.group.backup.LocalReads;
+import io.ashlar.replication.group.secondary.Follower;
+import io.ashlar.replication.group.secondary.LocalReads;
 import io.ashlar.replication.group.device.DevicePlacement;
 import io.ashlar.replication.group.device.ReplicaDevice;
 import io.ashlar.replication.group.device.ReplicaLocation;
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One placement group in this process: its configuration, the highest promised epoch, and the local
- * role of primary, backup, learner or joining node (docs/protocol.md, "Rules of placement groups").
+ * role of primary, secondary, learner or joining node (docs/protocol.md, "Rules of placement groups").
  * Confined to one shard.
  */
 public final class PlacementGroup {
@@ -153,7 +153,7 @@ public final class PlacementGroup {
         } else if (follower.isLearner()) {
             role = GroupStatus.Role.LEARNER;
         } else if (config != null && config.isMember(environment.self())) {
-            role = GroupStatus.Role.BACKUP;
+            role = GroupStatus.Role.SECONDARY;
         } else {
             role = GroupStatus.Role.OUTSIDE;
         }
@@ -190,7 +190,7 @@ public final class PlacementGroup {
 
     /**
      * Resigns from the group, because the device has failed or rejected an entry. The process stops
-     * acting as primary or backup at once, so it serves no read and acknowledges no write that it
+     * acting as primary or secondary at once, so it serves no read and acknowledges no write that it
      * cannot store. It repeats its resignation until it is removed.
      */
     private void leave(String reason) {
@@ -744,7 +744,7 @@ public final class PlacementGroup {
 
     /**
      * Handles a read of an owner on this node. The reply is empty if the primary must serve it:
-     * this process is not a backup, or may lack the latest write.
+     * this process is not a secondary, or may lack the latest write.
      */
     public void readLocally(PgRequest.Read read, Consumer<Optional<PgReply>> answer) {
         assert shard.isCurrent();

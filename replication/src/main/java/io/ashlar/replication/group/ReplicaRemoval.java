@@ -6,7 +6,7 @@ import io.ashlar.common.Shard;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
-import io.ashlar.replication.group.backup.Follower;
+import io.ashlar.replication.group.secondary.Follower;
 import io.ashlar.replication.group.device.ReplicaLocation;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;

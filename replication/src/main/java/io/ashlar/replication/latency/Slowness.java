@@ -61,7 +61,7 @@ public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue) {
     }
 
     /**
-     * Returns the slow backups that the group can do without.
+     * Returns the slow secondaries that the group can do without.
      *
      * @param isLeaving whether a process is shutting down, and so does not count for the minimum
      */

@@ -1,5 +1,5 @@
 /**
- * Leases between processes, which determine when a primary may read locally and when a backup may
+ * Leases between processes, which determine when a primary may read locally and when a secondary may
  * take over.
  */
 @NullMarked

@@ -52,10 +52,10 @@ public final class LocalGroups {
         return Optional.ofNullable(of(pg).slot(pg)).map(slot -> slot.group);
     }
 
-    /** Whether this process was a backup of the group up to half a second ago. */
-    public boolean isBackup(PgId pg) {
+    /** Whether this process was a secondary of the group up to half a second ago. */
+    public boolean isSecondary(PgId pg) {
         ShardGroups.Slot slot = of(pg).slot(pg);
-        return slot != null && slot.status.role() == GroupStatus.Role.BACKUP;
+        return slot != null && slot.status.role() == GroupStatus.Role.SECONDARY;
     }
 
     /** The status of each group, up to half a second old. */

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class QueueMemory {
     /**
      * The limit in budgets. Writes of this node's hosts and of its volumes take one budget each,
-     * and those of other owners half of one, times two backups. Replies to reads take one.
+     * and those of other owners half of one, times two secondaries. Replies to reads take one.
      */
     private static final int BUDGETS = 6;
 

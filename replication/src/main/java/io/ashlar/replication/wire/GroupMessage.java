@@ -536,8 +536,8 @@ public sealed interface GroupMessage extends PeerMessage
 
     /**
      * Reports that the sender's blocks are corrupt. From a primary, it requests a member's copy.
-     * From a backup, with {@code fetchId} 0, it requests that the primary rewrite them. An older
-     * primary sends a {@link FetchReply} instead, which the backup ignores.
+     * From a secondary, with {@code fetchId} 0, it requests that the primary rewrite them. An older
+     * primary sends a {@link FetchReply} instead, which the secondary ignores.
      */
     record Fetch(PgId pg, long epoch, long fetchId, BlockRange range) implements GroupMessage {
         static final int TYPE = 0x010D;
@@ -595,7 +595,7 @@ public sealed interface GroupMessage extends PeerMessage
 
     /**
      * The primary has permanently ended its term, and serves and acknowledges nothing more. Any
-     * backup may take over immediately, without a grace period.
+     * secondary may take over immediately, without a grace period.
      */
     record Resign(PgId pg, long epoch) implements GroupMessage {
         static final int TYPE = 0x0118;
@@ -617,7 +617,7 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /**
-     * A backup's request for a read lease.
+     * A secondary's request for a read lease.
      *
      * @param primaryEpoch the term that it follows
      * @param sentNanos its clock; the lease starts at this time
@@ -671,7 +671,7 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
-    /** Recalls a read lease. The backup must acknowledge. */
+    /** Recalls a read lease. The secondary must acknowledge. */
     record Recall(PgId pg, long primaryEpoch, long incarnation, long recallId)
             implements GroupMessage {
         static final int TYPE = 0x0112;
@@ -693,7 +693,7 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
-    /** Confirms that the backup has dropped its read lease. */
+    /** Confirms that the secondary has dropped its read lease. */
     record Returned(PgId pg, long primaryEpoch, long recallId) implements GroupMessage {
         static final int TYPE = 0x0113;
 

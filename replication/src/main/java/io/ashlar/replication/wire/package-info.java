@@ -16,7 +16,7 @@
  * 0x010B LearnDoneAck      learner → primary        the learner has durably caught up
  * 0x010C CommitNote        primary → member         the commit point
  * 0x010D Fetch             primary → member         requests blocks to repair corrupt ones
- *                          backup → primary         with id 0: requests a rewrite of corrupt blocks
+ *                          secondary → primary         with id 0: requests a rewrite of corrupt blocks
  * 0x010E FetchReply        member → primary         the blocks
  * 0x010F LearnWait         primary → learner        keepalive
  * 0x0110 ReadLeaseRequest  member → primary         requests a read lease

@@ -59,7 +59,7 @@ class LeasesTest {
     }
 
     /**
-     * A backup waits out the grace since it last answered, and answers nothing while its petition
+     * A secondary waits out the grace since it last answered, and answers nothing while its petition
      * is undecided.
      */
     @Test

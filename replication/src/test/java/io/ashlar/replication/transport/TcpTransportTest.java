@@ -144,7 +144,7 @@ class TcpTransportTest {
         }
     }
 
-    /** What goes to all backups is encoded once: each must get it whole, and in its place. */
+    /** What goes to all secondaries is encoded once: each must get it whole, and in its place. */
     @Test
     void aMessageToAllKeepsItsPlaceInEachStream() {
         try (TestCluster cluster = new TestCluster()) {

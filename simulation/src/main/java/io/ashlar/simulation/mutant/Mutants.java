@@ -104,12 +104,12 @@ public final class Mutants {
                             400),
                     Mutant.of(
                             PgRules.Rule.LEASE_WITHHELD,
-                            "a backup that requests a takeover still replies to heartbeats",
+                            "a secondary that requests a takeover still replies to heartbeats",
                             Scenario.BLIND_PRIMARY,
                             400),
                     Mutant.of(
                             PgRules.Rule.GRACE,
-                            "a backup takes over without waiting for the grace period",
+                            "a secondary takes over without waiting for the grace period",
                             Scenario.ANYTHING,
                             20),
                     Mutant.of(
@@ -142,7 +142,7 @@ public final class Mutants {
             List.of(
                     Mutant.of(
                             PgRules.Rule.LOAN_IN_LEASE,
-                            "a primary that may be deposed lets a backup read",
+                            "a primary that may be deposed lets a secondary read",
                             Scenario.BLIND_BACKUP,
                             200),
                     Mutant.of(
@@ -152,7 +152,7 @@ public final class Mutants {
                             100),
                     Mutant.of(
                             PgRules.Rule.LOAN_OUTLIVED,
-                            "writes continue while a removed backup holds a read lease",
+                            "writes continue while a removed secondary holds a read lease",
                             Scenario.NEAR_READS,
                             50),
                     Mutant.of(
@@ -162,22 +162,22 @@ public final class Mutants {
                             100),
                     Mutant.of(
                             PgRules.Rule.LOAN_RECALLED,
-                            "an access epoch is confirmed while backups answer a former owner",
+                            "an access epoch is confirmed while secondaries answer a former owner",
                             Scenario.NEAR_READS,
                             50),
                     Mutant.of(
                             PgRules.Rule.LOAN_VIEW,
-                            "a backup that knows of no new owner gets the right to read",
+                            "a secondary that knows of no new owner gets the right to read",
                             Scenario.NEAR_READS,
                             50),
                     Mutant.of(
                             PgRules.Rule.NEAR_DECIDED,
-                            "a backup returns uncommitted data",
+                            "a secondary returns uncommitted data",
                             Scenario.UNDECIDED_READS,
                             50),
                     Mutant.of(
                             PgRules.Rule.NEAR_CHECK,
-                            "a backup checks for uncommitted writes before it reads the data",
+                            "a secondary checks for uncommitted writes before it reads the data",
                             Scenario.UNDECIDED_READS,
                             200));
 
@@ -185,7 +185,7 @@ public final class Mutants {
             List.of(
                     Mutant.of(
                             PgRules.Rule.ALL_MEMBERS,
-                            "a write is acknowledged before the last backup has it",
+                            "a write is acknowledged before the last secondary has it",
                             Scenario.ANYTHING,
                             20),
                     Mutant.of(
@@ -673,7 +673,7 @@ public final class Mutants {
                             .in(Program.GROUPS),
                     Mutant.of(
                                     PgRules.Rule.RECLAIM_AFTER_LEASES,
-                                    "a backup with a stale view reads layers that were merged since",
+                                    "a secondary with a stale view reads layers that were merged since",
                                     Scenario.FLATTENS,
                                     150)
                             .in(Program.GROUPS),

@@ -71,12 +71,12 @@ final class Ambushes {
                 });
     }
 
-    /** The backup is removed meanwhile; a read lease granted earlier reaches it afterwards. */
-    void delayAnswersToBackup(NodeId primary) {
-        NodeId backup = faults.other(primary);
+    /** The secondary is removed meanwhile; a read lease granted earlier reaches it afterwards. */
+    void delayAnswersToSecondary(NodeId primary) {
+        NodeId secondary = faults.other(primary);
         long late = random.between(1_700, 3_500) * SimWorld.MILLI;
-        blind(backup, late + random.between(500, 2_000) * SimWorld.MILLI);
-        target.network().stall(primary, backup, late);
+        blind(secondary, late + random.between(500, 2_000) * SimWorld.MILLI);
+        target.network().stall(primary, secondary, late);
     }
 
     /** The others take over after the grace period, without these two learning of it. */
@@ -99,21 +99,21 @@ final class Ambushes {
         }
     }
 
-    /** The new primary immediately finds the backup unresponsive, and removes it without notice. */
+    /** The new primary immediately finds the secondary unresponsive, and removes it without notice. */
     void handOverBeside(NodeId primary) {
-        NodeId backup = faults.other(primary);
+        NodeId secondary = faults.other(primary);
         long silent = random.between(1_500, 2_000) * SimWorld.MILLI;
         long away = silent + random.between(500, 1_500) * SimWorld.MILLI;
         for (NodeId each : others(primary)) {
-            if (!each.equals(backup)) {
-                faults.cutBoth(backup, each);
-                faults.afterUnlessStopped(away, () -> faults.healBoth(backup, each));
+            if (!each.equals(secondary)) {
+                faults.cutBoth(secondary, each);
+                faults.afterUnlessStopped(away, () -> faults.healBoth(secondary, each));
             }
         }
         faults.afterUnlessStopped(
                 silent,
                 () -> {
-                    blind(backup, away - silent);
+                    blind(secondary, away - silent);
                     for (int i = 0; i < 4; i++) {
                         target.preferAnotherPrimary(); // eventually picks another one
                     }

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Reads the volumes on every node, according to its view and as if it owned them, so that each
- * backup keeps serving local reads under every fault. The results must be linearizable like an
+ * secondary keeps serving local reads under every fault. The results must be linearizable like an
  * owner's, as long as no volume changes its layers or its pool.
  */
 public final class Bystander {

@@ -54,7 +54,7 @@ public enum FaultKind {
     ISOLATE_PRIMARY_BLIND(OFTEN),
     /** Replies to a primary are delayed, while it is deposed and its view is frozen. */
     DELAY_ANSWERS_TO_BLIND_PRIMARY(OFTEN),
-    /** A primary loses its backups, continues briefly, and dies. */
+    /** A primary loses its secondaries, continues briefly, and dies. */
     STRAND_PRIMARY(OFTEN),
     /** A primary dies during a catch-up. */
     KILL_TEACHER(OFTEN),
@@ -99,16 +99,16 @@ public enum FaultKind {
     /** A disk hangs for a while, without an error. */
     HANG_DISK(Frequency.ON_REQUEST),
     /**
-     * A primary's messages to a backup are delayed, while that is removed and its view is frozen.
+     * A primary's messages to a secondary are delayed, while that is removed and its view is frozen.
      */
     DELAY_ANSWERS_TO_BLIND_BACKUP(Frequency.ON_REQUEST),
     /**
-     * A primary and one backup are partitioned together with frozen views, while the others
+     * A primary and one secondary are partitioned together with frozen views, while the others
      * continue.
      */
     ISOLATE_PAIR_BLIND(Frequency.ON_REQUEST),
     /**
-     * A backup with a frozen view has long been unreachable from another when that becomes primary.
+     * A secondary with a frozen view has long been unreachable from another when that becomes primary.
      */
     HAND_OVER_BESIDE_BLIND_BACKUP(Frequency.ON_REQUEST),
     /** One disk takes far longer to fsync than the others, until everything heals. */

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 public final class SpaceGauge implements PayloadStore.SpaceCheck {
     /**
      * The device reports itself full {@code 1 / WARNING_PART} of the reserve before it rejects
-     * writes, so that primaries stop first and writes in flight to a backup still succeed.
+     * writes, so that primaries stop first and writes in flight to a secondary still succeed.
      */
     private static final int WARNING_PART = 4;
 

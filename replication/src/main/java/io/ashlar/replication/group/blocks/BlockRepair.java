@@ -31,7 +31,7 @@ public final class BlockRepair {
     private static final Logger LOG = LoggerFactory.getLogger(BlockRepair.class);
 
     /**
-     * Maximum concurrent repairs for backups. A dropped request is repeated by the backup's next
+     * Maximum concurrent repairs for secondaries. A dropped request is repeated by the secondary's next
      * read.
      */
     private static final int REQUESTED_REPAIRS_MAX = 8;
@@ -138,7 +138,7 @@ public final class BlockRepair {
                                 }));
     }
 
-    /** Handles a backup's report of corruption by rewriting the range on all members. */
+    /** Handles a secondary's report of corruption by rewriting the range on all members. */
     public void onRepairRequest(ProcessId from, GroupMessage.Fetch request) {
         BlockRange range = request.range();
         if (request.epoch() != primary.primaryEpoch()

@@ -158,7 +158,7 @@ public final class Sweep implements MaintenanceTask {
                         trim(foreign.subList(first.size(), foreign.size()), then);
                     }
                 };
-        // A just-flattened clone may still be reading from its origin, here or on a backup.
+        // A just-flattened clone may still be reading from its origin, here or on a secondary.
         Runnable trimAll = () -> first.forEach(chunk -> trimIfForeign(chunk, onTrimmed));
         primary.afterOlderLeases(() -> primary.afterReads(trimAll));
     }

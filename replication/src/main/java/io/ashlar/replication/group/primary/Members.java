@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  * term. Owned by the group's shard.
  */
 final class Members {
-    /** The last reported state of one backup. */
-    static final class BackupState {
+    /** The last reported state of one secondary. */
+    static final class SecondaryState {
         final ProcessId process;
         @Nullable ReconcileReply promise;
 
-        /** The backup has all entries up to this sequence number. */
+        /** The secondary has all entries up to this sequence number. */
         long durable;
 
         /** Whether its store has failed or it has stopped following. */
@@ -45,7 +45,7 @@ final class Members {
          */
         final long sinceNanos;
 
-        BackupState(ProcessId process, long sinceNanos) {
+        SecondaryState(ProcessId process, long sinceNanos) {
             this.process = process;
             this.sinceNanos = sinceNanos;
             this.freshNanos = sinceNanos;
@@ -54,7 +54,7 @@ final class Members {
 
     private final GroupContext group;
     private final GroupEnvironment environment;
-    private final NavigableMap<NodeId, BackupState> backups = new TreeMap<>();
+    private final NavigableMap<NodeId, SecondaryState> secondaries = new TreeMap<>();
 
     Members(GroupContext group, GroupEnvironment environment) {
         this.group = group;
@@ -67,46 +67,46 @@ final class Members {
      * @param learnerDurable the sequence number up to which a promoted learner has all entries
      */
     void update(PgConfig config, ToLongFunction<ProcessId> learnerDurable) {
-        SortedMap<NodeId, BackupState> former = new TreeMap<>(backups);
-        backups.clear();
+        SortedMap<NodeId, SecondaryState> former = new TreeMap<>(secondaries);
+        secondaries.clear();
         for (Member member : config.members().values()) {
             if (member.node().equals(environment.self().node())) {
                 continue;
             }
-            BackupState known = former.get(member.node());
+            SecondaryState known = former.get(member.node());
             if (known == null || !known.process.equals(member.process())) {
-                known = new BackupState(member.process(), environment.clock().nanos());
+                known = new SecondaryState(member.process(), environment.clock().nanos());
                 known.durable = learnerDurable.applyAsLong(member.process());
             }
-            backups.put(member.node(), known);
+            secondaries.put(member.node(), known);
         }
     }
 
     NavigableSet<NodeId> nodes() {
-        return backups.navigableKeySet();
+        return secondaries.navigableKeySet();
     }
 
-    Collection<BackupState> all() {
-        return backups.values();
+    Collection<SecondaryState> all() {
+        return secondaries.values();
     }
 
     /**
-     * Returns the configured backup on a node, or null. The node may now run a different process.
+     * Returns the configured secondary on a node, or null. The node may now run a different process.
      */
-    @Nullable BackupState on(NodeId node) {
-        return backups.get(node);
+    @Nullable SecondaryState on(NodeId node) {
+        return secondaries.get(node);
     }
 
     /** Whether the process is a member and has reported no failure. */
     boolean isHealthy(ProcessId process) {
-        BackupState member = backups.get(process.node());
+        SecondaryState member = secondaries.get(process.node());
         return member != null && member.process.equals(process) && !member.failed;
     }
 
-    /** Counts the backups that lack an entry. */
+    /** Counts the secondaries that lack an entry. */
     int lacking(long sequence) {
         int lacking = 0;
-        for (BackupState member : backups.values()) {
+        for (SecondaryState member : secondaries.values()) {
             if (member.durable < sequence) {
                 lacking++;
             }
@@ -114,10 +114,10 @@ final class Members {
         return lacking;
     }
 
-    /** Whether every backup's lease is valid for at least this long. */
+    /** Whether every secondary's lease is valid for at least this long. */
     boolean haveValidLeases(long forNanos) {
         long viewIndex = group.viewIndex();
-        for (BackupState member : backups.values()) {
+        for (SecondaryState member : secondaries.values()) {
             if (!environment.leases().holds(member.process, viewIndex, forNanos)) {
                 return false;
             }
@@ -125,9 +125,9 @@ final class Members {
         return true;
     }
 
-    /** Whether all backups' devices are writable, as last reported. */
+    /** Whether all secondaries' devices are writable, as last reported. */
     boolean areWritable() {
-        for (BackupState member : backups.values()) {
+        for (SecondaryState member : secondaries.values()) {
             if (!environment.leases().isWritable(member.process)) {
                 return false;
             }
@@ -136,11 +136,11 @@ final class Members {
     }
 
     /**
-     * Whether a backup is eligible to become primary: it has all committed entries, its devices are
+     * Whether a secondary is eligible to become primary: it has all committed entries, its devices are
      * writable, and its lease has been valid for some time, which prevents flapping.
      */
     boolean canBePrimary(NodeId node, long committed, long nowNanos) {
-        BackupState member = backups.get(node);
+        SecondaryState member = secondaries.get(node);
         return member != null
                 && !member.failed
                 && member.durable >= committed
@@ -159,7 +159,7 @@ final class Members {
         long leaseNanos = environment.settings().leaseNanos();
         long now = environment.clock().nanos();
         boolean mayGo = canRemoveStoppingMembers();
-        for (BackupState member : backups.values()) {
+        for (SecondaryState member : secondaries.values()) {
             // a member that has never replied gets one lease period from the start of the term
             boolean silent =
                     environment.leases().isUnresponsive(member.process, leaseNanos)
@@ -182,8 +182,8 @@ final class Members {
      * members: after a full shutdown, all are needed for the restart.
      */
     private boolean canRemoveStoppingMembers() {
-        int staying = 1 + backups.size(); // including this process
-        for (BackupState member : backups.values()) {
+        int staying = 1 + secondaries.size(); // including this process
+        for (SecondaryState member : secondaries.values()) {
             staying -= environment.leases().isLeaving(member.process) ? 1 : 0;
         }
         return staying >= group.inSyncMin();

@@ -197,7 +197,7 @@ public final class Primary implements PrimaryTerm {
             startAfter(replica.lastSequence());
             state = State.SERVING;
         }
-        for (Members.BackupState member : members.all()) {
+        for (Members.SecondaryState member : members.all()) {
             requestPromise(member);
         }
         reconcileIfPromised();
@@ -297,7 +297,7 @@ public final class Primary implements PrimaryTerm {
         config = newer;
         updateMembers();
         readLeases.onConfig(newer);
-        for (Members.BackupState member : members.all()) {
+        for (Members.SecondaryState member : members.all()) {
             if (member.promise == null && state == State.AWAIT_PROMISES) {
                 requestPromise(member);
             } else {
@@ -339,7 +339,7 @@ public final class Primary implements PrimaryTerm {
 
     // ---- reconcile
 
-    private void requestPromise(Members.BackupState member) {
+    private void requestPromise(Members.SecondaryState member) {
         member.sentNanos = environment.clock().nanos();
         var request =
                 new ReconcileRequest(
@@ -356,7 +356,7 @@ public final class Primary implements PrimaryTerm {
     }
 
     public void onReconcileReply(ProcessId from, ReconcileReply reply) {
-        Members.BackupState member = members.on(from.node());
+        Members.SecondaryState member = members.on(from.node());
         if (state != State.AWAIT_PROMISES
                 || member == null
                 || reply.primaryEpoch() != primaryEpoch) {
@@ -390,7 +390,7 @@ public final class Primary implements PrimaryTerm {
         for (LogEntry entry : replica.above(replica.committed())) {
             addPieces(entry.range(), named);
         }
-        for (Members.BackupState member : members.all()) {
+        for (Members.SecondaryState member : members.all()) {
             if (member.promise == null) {
                 return;
             }
@@ -403,7 +403,7 @@ public final class Primary implements PrimaryTerm {
             named.clear();
         }
         startAfter(top);
-        for (Members.BackupState member : members.all()) {
+        for (Members.SecondaryState member : members.all()) {
             member.durable = top;
             member.promise = null;
         }
@@ -642,7 +642,7 @@ public final class Primary implements PrimaryTerm {
      * since.
      */
     public void onDataMissing(ProcessId from, DataMissing missing) {
-        Members.BackupState member = members.on(from.node());
+        Members.SecondaryState member = members.on(from.node());
         if (missing.primaryEpoch() == primaryEpoch
                 && member != null
                 && member.process.equals(from)) {
@@ -667,7 +667,7 @@ public final class Primary implements PrimaryTerm {
             return;
         }
         if (state == State.AWAIT_PROMISES) {
-            Members.BackupState waited = members.on(from.node());
+            Members.SecondaryState waited = members.on(from.node());
             if (waited != null && waited.process.equals(from)) {
                 waited.failed |= ack.failed(); // it will never promise
                 if (ack.failed()) {
@@ -680,7 +680,7 @@ public final class Primary implements PrimaryTerm {
             tryCommit();
             return;
         }
-        Members.BackupState member = members.on(from.node());
+        Members.SecondaryState member = members.on(from.node());
         if (member == null
                 || (environment.rules().has(Rule.INCARNATION) && !member.process.equals(from))) {
             return;
@@ -822,7 +822,7 @@ public final class Primary implements PrimaryTerm {
         return replica.device().space().writable() && members.areWritable();
     }
 
-    /** Whether a backup is eligible to become primary. */
+    /** Whether a secondary is eligible to become primary. */
     boolean canBePrimary(NodeId node, long nowNanos) {
         return members.canBePrimary(node, replica.committed(), nowNanos);
     }
@@ -847,7 +847,7 @@ public final class Primary implements PrimaryTerm {
         long sequence = oldest == null ? 0 : oldest.entry.sequence();
         boolean isStored = oldest != null && oldest.stored;
         boolean hasAnother = false;
-        for (Members.BackupState member : members.all()) {
+        for (Members.SecondaryState member : members.all()) {
             member.hangDetector.advance(isStored && member.durable < sequence, stepNanos);
             hasAnother |= oldest != null && member.durable >= sequence;
         }
@@ -862,7 +862,7 @@ public final class Primary implements PrimaryTerm {
 
     public void onTick(long nowNanos) {
         long resendNanos = environment.settings().resendNanos();
-        for (Members.BackupState member : members.all()) {
+        for (Members.SecondaryState member : members.all()) {
             if (!environment.leases().holds(member.process, group.viewIndex())) {
                 member.freshNanos = nowNanos;
             }
@@ -885,7 +885,7 @@ public final class Primary implements PrimaryTerm {
                 && state == State.SERVING) {
             committedAnnounced = replica.committed();
             CommitNote note = new CommitNote(pg, config.epoch(), primaryEpoch, committedAnnounced);
-            for (Members.BackupState member : members.all()) {
+            for (Members.SecondaryState member : members.all()) {
                 send(member.process.node(), note);
             }
         }
@@ -897,7 +897,7 @@ public final class Primary implements PrimaryTerm {
     }
 
     /** Whether an entry may still be in the send queue, where copies would add to the backlog. */
-    private boolean mayBeQueued(Members.BackupState member, Pending item, long nowNanos) {
+    private boolean mayBeQueued(Members.SecondaryState member, Pending item, long nowNanos) {
         long backlogNanos = environment.transport().backlogNanos(member.process.node());
         long ageNanos = Math.min(nowNanos - member.sentNanos, nowNanos - item.beganNanos);
         return backlogNanos > 0
@@ -922,7 +922,7 @@ public final class Primary implements PrimaryTerm {
      */
     public void onConnected(ProcessId peer) {
         catchUps.onConnected(peer);
-        Members.BackupState member = members.on(peer.node());
+        Members.SecondaryState member = members.on(peer.node());
         if (member == null || !member.process.equals(peer)) {
             return;
         }
@@ -934,7 +934,7 @@ public final class Primary implements PrimaryTerm {
     }
 
     /** Resends the entries that the member has not acknowledged. */
-    private void resend(Members.BackupState member) {
+    private void resend(Members.SecondaryState member) {
         member.sentNanos = environment.clock().nanos();
         for (Pending item : pending) {
             if (item.entry.sequence() > member.durable) {

@@ -5,7 +5,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.replication.PgRules.Rule;
-import io.ashlar.replication.group.backup.LocalReads;
+import io.ashlar.replication.group.secondary.LocalReads;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.wire.GroupMessage.ReadLeaseGrant;
@@ -20,7 +20,7 @@ import java.util.Set;
 
 /**
  * A primary's record of the read leases that it has granted. A lease lasts less than a second,
- * during which a backup serves reads without contacting the primary (see {@link LocalReads}). One
+ * during which a secondary serves reads without contacting the primary (see {@link LocalReads}). One
  * invariant makes these reads linearizable: <em>every lease holder has every acknowledged
  * write</em>. Three rules maintain it.
  *
@@ -31,7 +31,7 @@ import java.util.Set;
  *       record of earlier leases, so it assumes that each member holds one until it promises, and
  *       that former members hold one until any such lease must have expired.
  *   <li>An access epoch is confirmed only after all read leases have been returned, and new ones go
- *       only to backups whose view includes that epoch. Otherwise a deposed owner could read blocks
+ *       only to secondaries whose view includes that epoch. Otherwise a deposed owner could read blocks
  *       that have since been overwritten in another layer.
  * </ul>
  *

@@ -76,7 +76,7 @@ public final class Requests {
 
     private final List<FenceWait> fences = new ArrayList<>();
 
-    /** Fences waiting for the backups' read leases to end. */
+    /** Fences waiting for the secondaries' read leases to end. */
     private final Set<OwnerRequest> recalling = new LinkedHashSet<>();
 
     /** Tasks waiting for earlier reads to complete. */

@@ -1,4 +1,4 @@
-package io.ashlar.replication.group.backup;
+package io.ashlar.replication.group.secondary;
 
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.LogEntry;
@@ -37,7 +37,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backup or learner role in a group: appends the entries of one primary's term in order,
+ * The secondary or learner role in a group: appends the entries of one primary's term in order,
  * without gaps. Following starts only at a {@link ReconcileRequest} or a {@link LearnStart}, never
  * in mid-stream, so the log cannot have an undetected gap. The group has already checked epochs.
  * Owned by the group's shard.

@@ -1,4 +1,4 @@
-package io.ashlar.replication.group.backup;
+package io.ashlar.replication.group.secondary;
 
 import io.ashlar.chunkstore.BlockCipher;
 import io.ashlar.chunkstore.Blocks;
@@ -32,8 +32,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves reads from a backup's own store while it holds a read lease from its primary (see {@link
- * ReadLeases}). The backup then has every acknowledged write, so a block without an uncommitted
+ * Serves reads from a secondary's own store while it holds a read lease from its primary (see {@link
+ * ReadLeases}). The secondary then has every acknowledged write, so a block without an uncommitted
  * entry contains the last acknowledged write. All other reads are forwarded to the primary: blocks
  * that are being written, are corrupt, or come from an older layer that has no {@link LayerMaps
  * map} yet. Owned by the group's shard.
