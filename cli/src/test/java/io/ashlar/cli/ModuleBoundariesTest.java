@@ -29,8 +29,8 @@ class ModuleBoundariesTest {
     private static final String ISCSI = "io.ashlar.iscsi..";
     private static final String NVME = "io.ashlar.nvme..";
     private static final String CONTROL = "io.ashlar.control..";
-private static final String HTTP = "io.ashlar.http..";
-private static final String NODE = "io.ashlar.node..";
+    private static final String HTTP = "io.ashlar.http..";
+    private static final String NODE = "io.ashlar.node..";
     private static final String CLI = "io.ashlar.cli..";
 
     private static JavaClasses ours;
@@ -68,10 +68,13 @@ private static final String NODE = "io.ashlar.node..";
         mayUse(VOLUME, COMMON, METADATA, REPLICATION).check(ours);
         mayUse(ISCSI, COMMON, "io.ashlar.volume", "io.ashlar.volume.transport").check(ours);
         mayUse(NVME, COMMON, "io.ashlar.volume", "io.ashlar.volume.transport").check(ours);
-        mayUse(CONTROL, COMMON, SECURITY, API, BACKUP, METADATA, CHUNK_STORE, REPLICATION, VOLUME).check(ours);
-mayUse(HTTP, COMMON, SECURITY, API, BACKUP, METADATA, CONTROL).check(ours);
-mayUse(
-                        NODE, CONTROL, HTTP,
+        mayUse(CONTROL, COMMON, SECURITY, API, BACKUP, METADATA, CHUNK_STORE, REPLICATION, VOLUME)
+                .check(ours);
+        mayUse(HTTP, COMMON, SECURITY, API, BACKUP, METADATA, CONTROL).check(ours);
+        mayUse(
+                        NODE,
+                        CONTROL,
+                        HTTP,
                         COMMON,
                         SECURITY,
                         API,
@@ -94,9 +97,11 @@ mayUse(
 
     /** Protects the layers within a module: what a package is made of does not know it. */
     @Test
-    void packagesOfAModuleFormNoCycle() { for (String module : new String[] {"control", "http", "node"}) {
-JavaClasses classes = ours.that(resideInAPackage("io.ashlar." + module + ".."));
-slices().matching("io.ashlar.(**)").should().beFreeOfCycles().check(classes); }
+    void packagesOfAModuleFormNoCycle() {
+        for (String module : new String[] {"control", "http", "node"}) {
+            JavaClasses classes = ours.that(resideInAPackage("io.ashlar." + module + ".."));
+            slices().matching("io.ashlar.(**)").should().beFreeOfCycles().check(classes);
+        }
         slices().matching("io.ashlar.metadata.(*)..").should().beFreeOfCycles().check(ours);
         slices().matching("io.ashlar.chunkstore.rocks.(*)..").should().beFreeOfCycles().check(ours);
         slices().matching("io.ashlar.iscsi.scsi.(*)..").should().beFreeOfCycles().check(ours);
@@ -143,9 +148,16 @@ slices().matching("io.ashlar.(**)").should().beFreeOfCycles().check(classes); }
     }
 
     @Test
-void operationsUseNoHttp() { noClasses().that(resideInAPackage(CONTROL)).should().dependOnClassesThat().resideInAnyPackage("java.net.http..", "io.helidon..").check(ours); }
+    void operationsUseNoHttp() {
+        noClasses()
+                .that(resideInAPackage(CONTROL))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("java.net.http..", "io.helidon..")
+                .check(ours);
+    }
 
-/** Protects determinism: time and randomness are given, not taken. */
+    /** Protects determinism: time and randomness are given, not taken. */
     @Test
     void timeAndRandomnessAreGiven() {
         var cores =
@@ -154,7 +166,12 @@ void operationsUseNoHttp() { noClasses().that(resideInAPackage(CONTROL)).should(
         noClasses().that(cores).should().callMethod(System.class, "currentTimeMillis").check(ours);
         noClasses().that(cores).should().callMethod(java.time.Instant.class, "now").check(ours);
         // SSLContextSpi has a SecureRandom in its signature.
-noClasses().that(cores).and().doNotHaveFullyQualifiedName("io.ashlar.http.ServerTlsContext$Spi").should().dependOnClassesThat()
+        noClasses()
+                .that(cores)
+                .and()
+                .doNotHaveFullyQualifiedName("io.ashlar.http.ServerTlsContext$Spi")
+                .should()
+                .dependOnClassesThat()
                 .belongToAnyOf(
                         Random.class,
                         java.security.SecureRandom.class,
@@ -201,7 +218,10 @@ noClasses().that(cores).and().doNotHaveFullyQualifiedName("io.ashlar.http.Server
                     "chunkstore",
                     "replication",
                     "volume",
-                    "nvme", "control", "http", "node",
+                    "nvme",
+                    "control",
+                    "http",
+                    "node",
                     "cli"
                 }) {
             org.assertj.core.api.Assertions.assertThat(

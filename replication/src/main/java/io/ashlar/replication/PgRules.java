@@ -192,9 +192,13 @@ public record PgRules(Set<Rule> off) {
         LOAN_INHERITED,
         /** An access epoch is confirmed only when all read leases are revoked. */
         LOAN_RECALLED,
-        /** A read lease is granted only to a secondary whose view has all confirmed access epochs. */
+        /**
+         * A read lease is granted only to a secondary whose view has all confirmed access epochs.
+         */
         LOAN_VIEW,
-        /** A secondary does not serve blocks with an entry that it does not know to be committed. */
+        /**
+         * A secondary does not serve blocks with an entry that it does not know to be committed.
+         */
         NEAR_DECIDED,
         /** A secondary checks its lease and uncommitted entries after the data was fetched. */
         NEAR_CHECK

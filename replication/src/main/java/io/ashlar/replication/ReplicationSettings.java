@@ -54,8 +54,8 @@ public record ReplicationSettings(
     }
 
     /**
-     * The duration of a secondary's read lease: half a lease, so that a primary whose own lease is a
-     * few heartbeats old can still grant one.
+     * The duration of a secondary's read lease: half a lease, so that a primary whose own lease is
+     * a few heartbeats old can still grant one.
      */
     public long readLeaseNanos() {
         return leaseNanos / 2;

@@ -246,7 +246,8 @@ public enum Scenario {
                             FaultKind.STALL),
             Scenario::restless),
     /**
-     * Secondaries that serve local reads, under every fault that removes them or changes their primary.
+     * Secondaries that serve local reads, under every fault that removes them or changes their
+     * primary.
      */
     NEAR_READS(
             drawn ->

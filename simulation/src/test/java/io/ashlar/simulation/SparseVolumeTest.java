@@ -95,7 +95,9 @@ final class SparseVolumeTest {
         assertThat(volume.list(primary, 0, CHUNKS).chunks()).isEmpty();
     }
 
-    /** The primary's store is empty already, but a secondary that may lead next still has the data. */
+    /**
+     * The primary's store is empty already, but a secondary that may lead next still has the data.
+     */
     @Test
     void aTrimWaitsForAnUncommittedTrimOfItsRange() {
         volume.write(primary, 3);

@@ -15,7 +15,7 @@ public final class CapacityText {
         text.append(", all copies counted\n");
         text.append("used      ").append(size(capacity.usedBytes())).append('\n');
         text.append("promised  ").append(size(capacity.promisedBytes()));
-        text.append(", if hosts wrote every volume to its end\n");
+        text.append(", if hosts filled every volume\n");
         text.append("left      ").append(size(capacity.leftBytes())).append('\n');
         text.append("full      ").append(filling(capacity.filling())).append('\n');
         if (!capacity.silent().isEmpty()) {
@@ -83,7 +83,7 @@ public final class CapacityText {
         text.append("  left      ").append(size(loss.leftBytes())).append('\n');
         text.append("  at once   ")
                 .append(loss.unavailableGroups())
-                .append(" placement groups take no writes, of ")
+                .append(" placement groups refuse writes, of ")
                 .append(loss.lostGroups())
                 .append(" no copy is in sync\n");
         loss.problems().forEach(each -> text.append("  PROBLEM   ").append(each).append('\n'));

@@ -13,7 +13,7 @@ public final class FenceText {
         text.append("nodes asked  ").append(proof.nodes()).append('\n');
         text.append("refused      ").append(proof.refused()).append(" parts of commands\n\n");
         if (proof.ownerChanges().isEmpty()) {
-            text.append("no change of owner is remembered\n");
+            text.append("no change of owner is recorded\n");
         } else {
             Table table =
                     new Table(

@@ -144,7 +144,7 @@ public final class StatusText {
                 + ByteSize.format(least)
                 + " free, "
                 + ByteSize.format(tightest.fileSystemUsedBytes())
-                + " used by all at the tightest, "
+                + " used on the fullest, "
                 + (tightest.directory() == null ? "a device" : tightest.directory())
                 + " of node "
                 + where.id()
@@ -289,7 +289,7 @@ public final class StatusText {
         }
         boolean isEmpty = node.replicas() + node.planned() + node.volumes() == 0;
         if (node.adminState().equals("DRAINING") && isEmpty && node.voter()) {
-            text.append("to go        its vote; keep it running until that has moved\n");
+            text.append("to go        its Raft vote; keep it running until the vote has moved\n");
         } else if (node.adminState().equals("DRAINING") && isEmpty) {
             text.append("to go        nothing: it is empty, and can be stopped and removed\n");
         } else if (node.adminState().equals("DRAINING")) {
@@ -399,7 +399,7 @@ public final class StatusText {
             text.append("imported     up to ")
                     .append(ByteSize.format(volume.imported()))
                     .append(
-                            "; until that is over no host can use it, see 'ashlar volume import'\n");
+                            "; no host can use it until the import is complete, see 'ashlar volume import'\n");
         }
         if (volume.refused() != null) {
             text.append("refused      ")

@@ -34,9 +34,9 @@ final class LinkChecks {
         return HealthCode.LINK_LOST.about(
                 subject(from, to),
                 (isBothWays
-                                ? "nodes %s and %s do not hear each other".formatted(from, to)
-                                : "node %s does not hear node %s".formatted(to, from))
-                        + ", though others hear both",
+                                ? "nodes %s and %s cannot reach each other".formatted(from, to)
+                                : "node %s receives nothing from node %s".formatted(to, from))
+                        + ", although other nodes reach both",
                 "repair the network from %s to %s%s; until then, node %s hands its roles to others"
                         .formatted(
                                 address(survey, link.from()),

@@ -95,8 +95,8 @@ public final class JobOperations {
         if (cluster.node(Integer.toString(node.id().value())).up()) {
             throw ControlException.conflict(
                     "in_use",
-                    node.id() + " is up, so what it holds is not lost",
-                    "drain it to have it emptied");
+                    node.id() + " is up, so its replicas are not lost",
+                    "drain it instead");
         }
         return new JobKind.Rebuild(node.process());
     }

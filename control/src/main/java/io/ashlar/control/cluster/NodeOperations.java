@@ -70,7 +70,7 @@ public final class NodeOperations {
         Integer weight = settings.weight();
         if (weight == null && settings.failureDomain() == null) {
             throw ControlException.invalid(
-                    "nothing is to be set", "give 'weight', 'failureDomain' or both");
+                    "no setting is given", "give 'weight', 'failureDomain' or both");
         }
         NodeRecord node = Lookup.node(control.current(), text);
         control.submit(
@@ -121,7 +121,7 @@ public final class NodeOperations {
                             + node.value()
                             + " cannot be taken out of the control plane: "
                             + cause.getMessage(),
-                    "see that a majority of the voters and another node are up and active, or drain"
+                    "make sure that a majority of the voters and another node are up and active, or drain"
                             + " it first; then remove it again");
         }
     }

@@ -428,7 +428,7 @@ public final class SnapshotContents {
                     throw ControlException.conflict(
                             "stale",
                             "the snapshot cannot be read: " + refused.reason(),
-                            "look whether it is still there with 'ashlar snapshot list'");
+                            "check whether it still exists with 'ashlar snapshot list'");
             case PgReply.Unrecovered lost ->
                     throw ControlException.internal(
                             "lost",

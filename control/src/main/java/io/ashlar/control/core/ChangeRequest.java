@@ -123,11 +123,11 @@ public final class ChangeRequest {
         if (nanos.getAsLong() - begunNanos > BEGIN_NANOS_MAX) {
             throw ControlException.conflict(
                     "timed_out",
-                    "it took too long, and "
-                            + (steps == 0 ? "nothing was changed" : "only a part of it was done"),
+                    "the request timed out, and "
+                            + (steps == 0 ? "nothing was changed" : "it was only partly applied"),
                     steps == 0
                             ? "retry when the cluster is less busy"
-                            : "look at what there is, and do the rest");
+                            : "check what was changed, and repeat the rest");
         }
     }
 

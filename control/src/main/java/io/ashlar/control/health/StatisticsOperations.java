@@ -1,7 +1,6 @@
 package io.ashlar.control.health;
 
 import io.ashlar.api.StatisticsSchemas;
-import io.ashlar.api.StatisticsSchemas.OwnerCounts;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;

@@ -78,7 +78,7 @@ public final class ImportOperations {
         if (stream == null || bytes == null) {
             throw ControlException.invalid(
                     stream == null ? "'stream' is missing" : "'bytes' is missing",
-                    "say which stream it is, and how large its volume");
+                    "give the stream's id and its volume's size");
         }
         long end = control.env().nanos() + COMPARE_MAX.toNanos();
         ControlState state = control.current();
@@ -368,7 +368,7 @@ public final class ImportOperations {
         if (request.stream() == null || snapshot.isEmpty() != origin.equals(NO_ID)) {
             throw ControlException.invalid(
                     "'stream' is missing, or one of 'snapshot' and 'id'",
-                    "say which stream it is, and name its snapshot with its id, if it is of one");
+                    "give the stream's id, and for a snapshot its name and id");
         }
         long millis = control.env().millis();
         barriers.change(

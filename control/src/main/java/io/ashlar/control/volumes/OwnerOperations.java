@@ -67,15 +67,15 @@ public final class OwnerOperations {
                     throw ControlException.conflict(
                             "already_owner",
                             "node " + node + " owns volume " + name + " already",
-                            "nothing is to be done");
+                            "there is nothing to do");
             case IN_PROGRESS ->
                     throw ControlException.conflict(
                             "move_in_progress",
                             "another move of volume " + name + " is under way",
-                            "wait for its end; it takes a second at most");
+                            "wait for it to finish; it takes at most a second");
             case NO_SUCH_VOLUME ->
                     throw ControlException.notFound(
-                            "volume " + name + " was deleted meanwhile", "nothing is to be done");
+                            "volume " + name + " was deleted meanwhile", "there is nothing to do");
             case NO_SUCH_NODE ->
                     throw ControlException.notFound(
                             "there is no node '" + node + "'",
@@ -99,7 +99,7 @@ public final class OwnerOperations {
                                     + name
                                     + detail(result)
                                     + "; its owner is unchanged",
-                            "see whether the nodes reach each other, and try again");
+                            "check that the nodes can reach each other, and try again");
             case NOT_DRAINED ->
                     throw ControlException.conflict(
                             "not_drained",
@@ -123,8 +123,8 @@ public final class OwnerOperations {
             case OVERTAKEN ->
                     throw ControlException.conflict(
                             "overtaken",
-                            "volume " + name + " got another owner meanwhile",
-                            "look at 'ashlar volume show " + name + "', and decide again");
+                            "volume " + name + " changed its owner during the request",
+                            "look at 'ashlar volume show " + name + "', and try again if needed");
             case NOT_SERVING, UNKNOWN -> throw unknown(name);
         };
     }

@@ -120,8 +120,7 @@ public final class ResizeOperations {
                 throw ControlException.conflict(
                         "holds_data",
                         "volume " + volume.name() + " has data beyond its new end, at byte " + data,
-                        "shrink its file system and partitions first, and discard what lies behind"
-                                + " them ('fstrim', 'blkdiscard'); or use --discard-data");
+                        "shrink its file system and partitions first, and discard the space after them ('fstrim', 'blkdiscard'); or use --discard-data");
             }
             String keep = "before-shrink-" + time;
             ControlState after = shrink(volume, bytes, keep, isClientGone);

@@ -104,7 +104,7 @@ public final class TrashOperations {
         if (found.isEmpty()) {
             throw ControlException.notFound(
                     "there is no volume '" + which + "' in the trash",
-                    "list what is there with 'ashlar volume trash'");
+                    "list it with 'ashlar volume trash'");
         }
         if (found.size() > 1) {
             throw ControlException.conflict(

@@ -76,8 +76,8 @@ final class Changes {
             }
             throw ControlException.conflict(
                     "done_before",
-                    "the request with this key was done, and its answer is lost",
-                    "look at what it has changed; nothing was done again");
+                    "the request with this key was applied, but its response is lost",
+                    "check what it changed; it was not applied again");
         }
         if (response.status() / 100 == 2) {
             conclude(change, response);

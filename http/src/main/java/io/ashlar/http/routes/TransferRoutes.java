@@ -108,7 +108,7 @@ final class TransferRoutes {
             return UUID.fromString(String.valueOf(request.query("stream")));
         } catch (IllegalArgumentException e) {
             throw ControlException.invalid(
-                    "'stream' is " + request.query("stream"), "say which stream it is");
+                    "'stream' is " + request.query("stream"), "give the stream's id");
         }
     }
 }

@@ -98,7 +98,7 @@ class AdminApiTest extends ApiFixture {
         assertThat(status.warnings())
                 .singleElement()
                 .asString()
-                .startsWith("node 3 does not hear node 1, though others hear both");
+                .startsWith("node 3 receives nothing from node 1, although other nodes reach both");
         links = Links.INTACT;
         assertThat(get("/v1/status", ClusterSchemas.Status.class).lostLinks()).isNull();
     }

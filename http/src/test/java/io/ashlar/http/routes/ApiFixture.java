@@ -102,7 +102,8 @@ public class ApiFixture {
     final Map<Integer, List<String>> stalled = new HashMap<>();
     Links links = Links.INTACT;
     Supplier<List<HealthSchemas.Condition>> localConditions = List::of;
-    Diagnostics diagnostics = new Diagnostics(Path.of("absent.yaml"), Path.of("absent.log"), WallClock.system());
+    Diagnostics diagnostics =
+            new Diagnostics(Path.of("absent.yaml"), Path.of("absent.log"), WallClock.system());
 
     /** Fields in which node 2's answer differs from that of a healthy node, as JSON. */
     String nodeTwoReports = "{}";

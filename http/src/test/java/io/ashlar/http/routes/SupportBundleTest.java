@@ -36,7 +36,8 @@ class SupportBundleTest extends ApiFixture {
         diagnostics =
                 new Diagnostics(
                         Files.writeString(directory.resolve("node.yaml"), "node: 1\n"),
-                        Files.writeString(directory.resolve("node.log"), text), WallClock.system());
+                        Files.writeString(directory.resolve("node.log"), text),
+                        WallClock.system());
     }
 
     @Test

@@ -38,7 +38,7 @@ final class AdministrationRules {
                     Reason.STALE,
                     "the request with key "
                             + Names.quoted(request.key())
-                            + " is no longer known; look at what it has done, and use another key");
+                            + " is no longer known; check what it changed, and use another key");
         }
         refusal = step.isVersion3() ? tooManySteps(step, request) : null;
         if (refusal != null) {

@@ -41,7 +41,7 @@ final class BackupRules {
         if (isVersion3(step) && !repository.isWithinLimits()) {
             return step.rejected(
                     Reason.INVALID,
-                    "the address or the credentials are too long; check what you have given");
+                    "the address or the credentials are too long; check them for mistakes");
         }
         Optional<BackupRepository> former = Optional.ofNullable(book.repositories().get(name));
         if (!former.map(BackupRepository::secrets).equals(command.expected())) {
@@ -170,9 +170,7 @@ final class BackupRules {
                     Reason.STALE, "policy " + policy.name() + " was changed meanwhile; try again");
         }
         if (isVersion3(step) && !command.status().isWithinLimits()) {
-            return step.rejected(
-                    Reason.INVALID,
-                    "the status is too large; this is a bug of whoever proposed it");
+            return step.rejected(Reason.INVALID, "the status is too large; report this as a bug");
         }
         return step.applied(with(step.state(), policy.with(command.status(), step.index())));
     }
@@ -184,14 +182,12 @@ final class BackupRules {
         }
         BackupStatus status = command.change().status();
         if (status.running().isEmpty()) {
-            return step.rejected(
-                    Reason.INVALID, "a backup without a run; this is a bug of whoever proposed it");
+            return step.rejected(Reason.INVALID, "a backup without a run; report this as a bug");
         }
         if (isVersion3(step)
                 && command.snapshots().volumes().size() > Limits.VOLUMES_PER_BACKUP_MAX) {
             return step.rejected(
-                    Reason.INVALID,
-                    "a backup of too many volumes; this is a bug of whoever proposed it");
+                    Reason.INVALID, "a backup of too many volumes; report this as a bug");
         }
         var labels = new TreeMap<>(Map.of(BackupPolicy.SNAPSHOT_LABEL, command.change().policy()));
         Result taken =

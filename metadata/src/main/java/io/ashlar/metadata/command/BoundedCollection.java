@@ -109,7 +109,7 @@ enum BoundedCollection {
     VOLUME_JOBS(
             "open flattens and pool moves",
             Limits.VOLUME_JOBS_MAX,
-            "let some end, or cancel some",
+            "wait for some, or cancel some",
             BoundedCollection::hasNewJob,
             (state, add) ->
                     state.jobs()

@@ -311,7 +311,8 @@ public sealed interface Command {
             record HandOver(NodeId to) implements Change {}
 
             /**
-             * A secondary whose grace period has expired takes over, and removes the former primary.
+             * A secondary whose grace period has expired takes over, and removes the former
+             * primary.
              */
             record Petition() implements Change {}
 

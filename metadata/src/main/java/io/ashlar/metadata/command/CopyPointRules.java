@@ -39,8 +39,7 @@ final class CopyPointRules {
                     Reason.INVALID,
                     "volume "
                             + volume.name()
-                            + ": too many copies by token have begun lately; copy by reads and"
-                            + " writes, or wait some minutes");
+                            + ": too many token copies were started recently; copy with reads and writes, or wait a few minutes");
         }
         long layer = volume.layers().newest();
         VolumeLayers frozen = volume.layers().frozenForCopies(volume.bytes(), command.key());

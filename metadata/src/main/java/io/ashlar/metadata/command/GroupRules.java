@@ -73,7 +73,7 @@ final class GroupRules {
                             + group.epoch()
                             + ", not "
                             + epoch
-                            + "; decide again from the newest state");
+                            + "; reload the state and try again");
         }
         if (!step.state().isRegistered(proposer)) {
             return step.rejected(
@@ -104,15 +104,14 @@ final class GroupRules {
                     Reason.INVALID,
                     "placement group "
                             + group.id()
-                            + ": remove at least one member, and not the primary; another takes"
-                            + " the lead by petition");
+                            + ": remove at least one member, and not the primary; a secondary must take over to replace it");
         }
         TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
         for (NodeId node : change.nodes()) {
             if (members.remove(node) == null) {
                 return step.rejected(
                         Reason.INVALID,
-                        "placement group " + group.id() + ": " + node + " is no member");
+                        "placement group " + group.id() + ": " + node + " is not a member");
             }
         }
         return step.applied(step.state().withGroup(next(step, group, members)));
@@ -130,7 +129,7 @@ final class GroupRules {
                             + group.id()
                             + ": "
                             + member.node()
-                            + " is a member; remove it before another process of it joins");
+                            + " is a member; remove it before another process of its node joins");
         }
         if (!group.targets().contains(member.node())
                 || group.targetsIndex() != change.targetsIndex()) {
@@ -145,7 +144,7 @@ final class GroupRules {
                             + group.targetsIndex()
                             + "; let "
                             + member.node()
-                            + " begin to learn anew if it is one of them");
+                            + " restart its catch-up if it is one of them");
         }
         NodeRecord node = step.state().nodes().get(member.node());
         if (node == null
@@ -186,7 +185,7 @@ final class GroupRules {
                 || !(node.devices().contains(device) || member.device().equals(device))) {
             return step.rejected(
                     Reason.STALE,
-                    "placement group %s: %s is not a member, or has no device %s; decide again from the newest state"
+                    "placement group %s: %s is not a member, or has no device %s; reload the state and try again"
                             .formatted(group.id(), proposer, device));
         }
         TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
@@ -213,7 +212,7 @@ final class GroupRules {
                             + group.id()
                             + ": "
                             + change.to()
-                            + " is no secondary of it; hand over to one that is");
+                            + " is not one of its secondaries; hand over to a secondary");
         }
         if (!step.state().isRegistered(heir.process())) {
             return step.rejected(
@@ -222,7 +221,7 @@ final class GroupRules {
                             + group.id()
                             + ": "
                             + heir.process()
-                            + " has been replaced by another process; take it out first");
+                            + " has been replaced by another process; remove it first");
         }
         return step.applied(step.state().withGroup(led(step, group, change.to(), group.members())));
     }
@@ -233,9 +232,9 @@ final class GroupRules {
                     Reason.STALE,
                     "placement group "
                             + group.id()
-                            + ": only a secondary petitions, and "
+                            + ": only a secondary can take over, and "
                             + proposer
-                            + " is none");
+                            + " is not one");
         }
         TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
         members.remove(group.primary());
@@ -257,7 +256,7 @@ final class GroupRules {
                             + group.id()
                             + ": "
                             + proposer.node()
-                            + " was no member of its last configuration; join as a learner");
+                            + " was not a member of its last configuration; join as a learner");
         }
         TreeMap<NodeId, Member> members = returned(step.state(), group.members());
         if (!members.containsKey(proposer.node())) {
@@ -268,7 +267,7 @@ final class GroupRules {
                             + ": "
                             + proposer
                             + (configured.incarnation() == proposer.incarnation()
-                                    ? " is a member still; it petitions instead"
+                                    ? " is still a member; request a takeover instead"
                                     : " came back without device "
                                             + configured.device()
                                             + "; bring that disk back, or join as a learner"));

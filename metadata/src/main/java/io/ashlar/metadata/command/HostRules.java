@@ -51,7 +51,7 @@ final class HostRules {
         if (state.hosts().size() >= Limits.HOSTS_MAX) {
             return step.rejected(
                     Reason.INVALID,
-                    "the cluster knows " + Limits.HOSTS_MAX + " hosts already; delete one");
+                    "the cluster has " + Limits.HOSTS_MAX + " hosts already; delete one");
         }
         return step.applied(state.withHost(new HostRecord(host)));
     }
@@ -146,7 +146,7 @@ final class HostRules {
         return step.rejected(
                 Reason.EXISTS,
                 host.equals(name)
-                        ? name + " is a host of its own; delete that first"
+                        ? name + " is registered as a separate host; delete that host first"
                         : name + " is an NQN of host " + host + "; remove it there first");
     }
 
@@ -314,8 +314,7 @@ final class HostRules {
                         Reason.NOT_FOUND,
                         "volume "
                                 + volume.name()
-                                + " is not mapped to every host; 'ashlar volume show' tells who"
-                                + " sees it")
+                                + " is not mapped to every host; 'ashlar volume show' lists its mappings")
                 : step.applied(step.state().withVolume(volume.withAnyHostLun(-1)));
     }
 

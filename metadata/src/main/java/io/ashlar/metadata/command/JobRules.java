@@ -87,8 +87,7 @@ final class JobRules {
         }
         if (!node.process().equals(kind.process())) {
             return step.rejected(
-                    Reason.STALE,
-                    node.id() + " has been started again; what it holds needs no rebuild");
+                    Reason.STALE, node.id() + " has been restarted; its replicas need no rebuild");
         }
         return begin(step, kind, GroupSet.EMPTY, stamp);
     }
@@ -110,7 +109,7 @@ final class JobRules {
         if (open >= Limits.SCRUBS_OPEN_MAX) {
             return step.rejected(
                     Reason.INVALID,
-                    open + " scrubs are open already; let them end, or cancel some");
+                    open + " scrubs are open already; wait for them, or cancel some");
         }
         List<PgId> groups = groups(state, pool);
         if (groups.isEmpty()) {
@@ -166,9 +165,9 @@ final class JobRules {
                     Reason.EXISTS,
                     "job "
                             + open.get().id()
-                            + " does that already and is "
+                            + " already does this and is "
                             + open.get().state()
-                            + "; let it end, resume or cancel it");
+                            + "; wait for it, resume it or cancel it");
         }
         long id = jobs.nextId();
         JobRecord job = JobRecord.begun(id, kind, left.size(), left, stamp, step.index());
@@ -244,7 +243,7 @@ final class JobRules {
                             + command.done()
                             + " of "
                             + command.total()
-                            + "; this is a bug of whoever proposed it");
+                            + "; report this as a bug");
         }
         long done = goesByGroup ? job.done() : command.done();
         JobRecord next =
@@ -268,7 +267,7 @@ final class JobRules {
         }
         if (!job.isOpen() || !job.kind().isPerGroup() || job.kind() instanceof JobKind.MovePool) {
             return step.rejected(
-                    Reason.STALE, "job " + job.id() + " is " + job.state() + ", or is no scrub");
+                    Reason.STALE, "job " + job.id() + " is " + job.state() + ", or is not a scrub");
         }
         GroupSet left = job.left().without(command.pg());
         if (left == job.left()) {

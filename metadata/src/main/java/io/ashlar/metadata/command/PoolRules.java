@@ -94,7 +94,7 @@ final class PoolRules {
                 problem = newTargetProblem(state, targets);
             }
             if (problem == null && !targets.contains(placement.primary())) {
-                problem = "primary " + placement.primary() + " is none of its targets";
+                problem = "primary " + placement.primary() + " is not one of its targets";
             }
             if (problem != null) {
                 return step.rejected(
@@ -105,7 +105,7 @@ final class PoolRules {
                                 + name
                                 + ": "
                                 + problem
-                                + "; plan the pool anew");
+                                + "; plan the pool again");
             }
             TreeMap<NodeId, Member> members = new TreeMap<>();
             for (NodeId node : targets) {
@@ -214,7 +214,7 @@ final class PoolRules {
                             + group.targets()
                             + " under "
                             + group.preferred()
-                            + " by now; plan again from the newest state");
+                            + " by now; reload the state and plan again");
         }
         SortedSet<NodeId> targets = command.wanted().targets();
         SortedSet<NodeId> added = new TreeSet<>(targets);
@@ -224,7 +224,7 @@ final class PoolRules {
             problem = newTargetProblem(state, added);
         }
         if (problem == null && !targets.contains(command.wanted().primary())) {
-            problem = "primary " + command.wanted().primary() + " is none of its targets";
+            problem = "primary " + command.wanted().primary() + " is not one of its targets";
         }
         if (problem != null) {
             return step.rejected(

@@ -50,7 +50,7 @@ final class SnapshotRules {
             if (!seen.add(part.volume())) {
                 return step.rejected(
                         Reason.INVALID,
-                        "volume " + volume.name() + " is named twice; once will do");
+                        "volume " + volume.name() + " is named twice; name it once");
             }
             if (volume.accessEpoch() != part.expectedAccessEpoch()) {
                 return VolumeRules.staleEpoch(step, volume, part.expectedAccessEpoch());
@@ -358,7 +358,7 @@ final class SnapshotRules {
                             + volume.layer()
                             + ", not "
                             + command.expectedLayer()
-                            + " any more; look at it again");
+                            + " any more; check it and try again");
         }
         Result refusal = ImportRules.importInProgress(step, volume);
         return refusal != null

@@ -31,7 +31,8 @@ final class TrashRules {
         }
         if (volume.isTrashed()) {
             return step.rejected(
-                    Reason.STALE, "volume " + volume.name() + " is in the trash already; leave it");
+                    Reason.STALE,
+                    "volume " + volume.name() + " is already in the trash; there is nothing to do");
         }
         Result refusal = SnapshotRules.shown(step, volume);
         if (refusal != null) {
@@ -77,7 +78,8 @@ final class TrashRules {
         Trashed trashed = volume.traits().trashed().orElse(null);
         if (trashed == null) {
             return step.rejected(
-                    Reason.STALE, "volume " + volume.name() + " is not in the trash; use it");
+                    Reason.STALE,
+                    "volume " + volume.name() + " is not in the trash; there is nothing to do");
         }
         Result refusal = VolumeRules.nameRefusal(step, command.name());
         if (refusal != null) {

@@ -186,7 +186,7 @@ public final class VolumeRules {
                             + command.expectedName()
                             + " is called "
                             + volume.name()
-                            + " meanwhile; decide again from the newest state");
+                            + " meanwhile; reload the state and try again");
         }
         if (volume.name().equals(command.name())) {
             return step.applied(step.state());
@@ -237,7 +237,7 @@ public final class VolumeRules {
                             + volume.bytes()
                             + " bytes, not "
                             + command.expectedBytes()
-                            + "; decide again from the newest state");
+                            + "; reload the state and try again");
         }
         if (command.bytes() < volume.bytes()) {
             return step.rejected(
@@ -247,7 +247,7 @@ public final class VolumeRules {
                             + volume.bytes()
                             + " bytes, and does not shrink to "
                             + command.bytes()
-                            + " by mistake; if you mean it, use --shrink");
+                            + " without --shrink; add it if that is intended");
         }
         return step.applied(step.state().withVolume(volume.withBytes(command.bytes())));
     }
@@ -330,7 +330,7 @@ public final class VolumeRules {
                             + command.expectedBytes()
                             + " to "
                             + command.bytes()
-                            + "; look at it again");
+                            + "; check it and try again");
         }
         if (!command.keep().isEmpty() && !Names.isName(command.keep())) {
             return step.rejected(
@@ -386,7 +386,7 @@ public final class VolumeRules {
                             + volume.name()
                             + ": "
                             + heir.node()
-                            + " takes no volumes now; uncordon it, or choose another");
+                            + " is not accepting volumes; uncordon it, or choose another");
         }
         return step.applied(
                 step.state().withVolume(volume.ownedBy(heir, true, step.index())),
@@ -480,7 +480,7 @@ public final class VolumeRules {
                         + volume.owner()
                         + ", not at "
                         + expected
-                        + "; decide again from the newest state");
+                        + "; reload the state and try again");
     }
 
     private static Result notRegistered(Step step, String volume, ProcessId owner) {

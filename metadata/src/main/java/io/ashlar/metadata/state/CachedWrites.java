@@ -51,7 +51,7 @@ public final class CachedWrites {
         others.remove(node);
         return "the host of "
                 + node
-                + " has started anew, and may have lost what was acknowledged last for "
+                + " has rebooted, and may have lost the last acknowledged writes for "
                 + id
                 + "; start one of "
                 + others.keySet()

@@ -68,8 +68,7 @@ public record SnapshotSchedule(
     /** The problem if the schedule is invalid; otherwise null. */
     public @Nullable String problem() {
         if (!Names.isName(snapshotName(0))) {
-            return "its name is followed by the time in those of its snapshots; together they must"
-                    + " follow the rule: "
+            return "its snapshots' names are its name plus a timestamp, and must follow this rule: "
                     + Names.NAME_RULE;
         }
         if (everySeconds < MINUTE || everySeconds > YEAR || everySeconds % MINUTE != 0) {
@@ -79,7 +78,7 @@ public record SnapshotSchedule(
         }
         if (atSeconds < 0 || atSeconds >= everySeconds || atSeconds % MINUTE != 0) {
             return atSeconds
-                    + " s after the full period is not within it; choose whole minutes below "
+                    + " s is not a valid offset within the period; choose whole minutes below "
                     + everySeconds
                     + " s";
         }

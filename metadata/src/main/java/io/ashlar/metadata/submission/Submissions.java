@@ -118,7 +118,7 @@ public final class Submissions implements AutoCloseable {
             if (isClosed) {
                 refusal = "this node is shutting down; it was not proposed";
             } else if (waiting.size() >= WAITING_MAX) {
-                refusal = "too many commands wait already; it was not proposed, try again later";
+                refusal = "too many commands are queued; it was not proposed, try again later";
             } else {
                 waiting.add(pending);
             }
@@ -275,7 +275,7 @@ public final class Submissions implements AutoCloseable {
                 new Outcome.Unknown(
                         "no leader has confirmed the command within "
                                 + giveUpMillis / 1000
-                                + " s; look at the state before it is tried again"));
+                                + " s; check the state before you retry"));
         pump();
     }
 

@@ -160,7 +160,7 @@ class GroupRulesTest {
         cluster.applied(new Command.CreateReplicatedVolume(cluster.volume("v", -1)));
         restart(1, true);
         String problem = cluster.rejected(STALE, reconfigure(1, process(1, 11), new Change.Lead()));
-        assertThat(problem).contains("node1", "started anew");
+        assertThat(problem).contains("node1", "has rebooted");
         restart(2, false);
         restart(3, false);
         cluster.applied(reconfigure(1, process(2, 21), new Change.Lead()));

@@ -97,6 +97,4 @@ public final class Directories {
                             + " needed; free space, or name a directory on another disk");
         }
     }
-
-
 }

@@ -219,7 +219,7 @@ public final class NodeDirectory implements AutoCloseable {
             }
             return known;
         } catch (IllegalArgumentException e) {
-            throw devices.damaged("a device's identity is no UUID");
+            throw devices.damaged("a device's id is not a UUID");
         } catch (IOException e) {
             throw diskProblem(directory, e);
         }

@@ -163,9 +163,7 @@ public final class Metrics implements AutoCloseable {
     }
 
     public void addCertificate(Supplier<Instant> end) {
-        Gauge.builder(
-                        "ashlar.certificate.expiry.timestamp",
-                        () -> end.get().getEpochSecond())
+        Gauge.builder("ashlar.certificate.expiry.timestamp", () -> end.get().getEpochSecond())
                 .baseUnit("seconds")
                 .description("when this node's certificate expires, in Unix time")
                 .register(registry);

@@ -330,12 +330,7 @@ public final class NodeAssembly implements AutoCloseable {
                 new PlacementLog(controlShard, InstantSource.system(), LOG::info);
         opened("placement log", metadata.watch(controlShard, placementLog::onState)::run);
         ScrubProgress scrubs =
-                new ScrubProgress(
-                        self.node(),
-                        metadata,
-                        groups::scrubs,
-                        env::millis,
-                        controlShard);
+                new ScrubProgress(self.node(), metadata, groups::scrubs, env::millis, controlShard);
         groups.useScrubHistory(scrubs::historyOf);
         opened("scrub progress", scrubs.start()::run);
         groups.start();
@@ -648,7 +643,8 @@ public final class NodeAssembly implements AutoCloseable {
                         peers,
                         (name, link, token) -> new HttpPeerClient(name, link, token, clock),
                         security);
-        var diagnostics = new Diagnostics(configuration.file(), configuration.log().file(), env.wallClock());
+        var diagnostics =
+                new Diagnostics(configuration.file(), configuration.log().file(), env.wallClock());
         AdminApi api = new AdminApi(operations, peers, diagnostics::addTo);
         try {
             opened(

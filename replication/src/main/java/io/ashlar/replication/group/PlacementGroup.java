@@ -47,8 +47,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One placement group in this process: its configuration, the highest promised epoch, and the local
- * role of primary, secondary, learner or joining node (docs/protocol.md, "Rules of placement groups").
- * Confined to one shard.
+ * role of primary, secondary, learner or joining node (docs/protocol.md, "Rules of placement
+ * groups"). Confined to one shard.
  */
 public final class PlacementGroup {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementGroup.class);
@@ -190,8 +190,8 @@ public final class PlacementGroup {
 
     /**
      * Resigns from the group, because the device has failed or rejected an entry. The process stops
-     * acting as primary or secondary at once, so it serves no read and acknowledges no write that it
-     * cannot store. It repeats its resignation until it is removed.
+     * acting as primary or secondary at once, so it serves no read and acknowledges no write that
+     * it cannot store. It repeats its resignation until it is removed.
      */
     private void leave(String reason) {
         markActive();

@@ -1,6 +1,6 @@
 /**
- * Leases between processes, which determine when a primary may read locally and when a secondary may
- * take over.
+ * Leases between processes, which determine when a primary may read locally and when a secondary
+ * may take over.
  */
 @NullMarked
 package io.ashlar.replication.lease;

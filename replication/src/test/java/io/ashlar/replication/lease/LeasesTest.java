@@ -59,8 +59,8 @@ class LeasesTest {
     }
 
     /**
-     * A secondary waits out the grace since it last answered, and answers nothing while its petition
-     * is undecided.
+     * A secondary waits out the grace since it last answered, and answers nothing while its
+     * petition is undecided.
      */
     @Test
     void petitionsOnlyAfterTheGraceAndThenStaysSilent() {

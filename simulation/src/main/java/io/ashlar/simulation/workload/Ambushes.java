@@ -99,7 +99,9 @@ final class Ambushes {
         }
     }
 
-    /** The new primary immediately finds the secondary unresponsive, and removes it without notice. */
+    /**
+     * The new primary immediately finds the secondary unresponsive, and removes it without notice.
+     */
     void handOverBeside(NodeId primary) {
         NodeId secondary = faults.other(primary);
         long silent = random.between(1_500, 2_000) * SimWorld.MILLI;

@@ -99,7 +99,8 @@ public enum FaultKind {
     /** A disk hangs for a while, without an error. */
     HANG_DISK(Frequency.ON_REQUEST),
     /**
-     * A primary's messages to a secondary are delayed, while that is removed and its view is frozen.
+     * A primary's messages to a secondary are delayed, while that is removed and its view is
+     * frozen.
      */
     DELAY_ANSWERS_TO_BLIND_BACKUP(Frequency.ON_REQUEST),
     /**
@@ -108,7 +109,8 @@ public enum FaultKind {
      */
     ISOLATE_PAIR_BLIND(Frequency.ON_REQUEST),
     /**
-     * A secondary with a frozen view has long been unreachable from another when that becomes primary.
+     * A secondary with a frozen view has long been unreachable from another when that becomes
+     * primary.
      */
     HAND_OVER_BESIDE_BLIND_BACKUP(Frequency.ON_REQUEST),
     /** One disk takes far longer to fsync than the others, until everything heals. */

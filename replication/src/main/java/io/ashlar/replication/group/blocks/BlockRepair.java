@@ -31,8 +31,8 @@ public final class BlockRepair {
     private static final Logger LOG = LoggerFactory.getLogger(BlockRepair.class);
 
     /**
-     * Maximum concurrent repairs for secondaries. A dropped request is repeated by the secondary's next
-     * read.
+     * Maximum concurrent repairs for secondaries. A dropped request is repeated by the secondary's
+     * next read.
      */
     private static final int REQUESTED_REPAIRS_MAX = 8;
 

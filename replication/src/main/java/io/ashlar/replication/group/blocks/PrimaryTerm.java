@@ -61,8 +61,8 @@ public interface PrimaryTerm {
     void afterReads(Runnable then);
 
     /**
-     * Runs the task once no secondary serves reads with an older view than the current one, unless the
-     * term ends first. Such a secondary may use layers that no reader of this view references.
+     * Runs the task once no secondary serves reads with an older view than the current one, unless
+     * the term ends first. Such a secondary may use layers that no reader of this view references.
      */
     void afterOlderLeases(Runnable then);
 

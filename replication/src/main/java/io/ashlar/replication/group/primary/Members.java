@@ -91,7 +91,8 @@ final class Members {
     }
 
     /**
-     * Returns the configured secondary on a node, or null. The node may now run a different process.
+     * Returns the configured secondary on a node, or null. The node may now run a different
+     * process.
      */
     @Nullable SecondaryState on(NodeId node) {
         return secondaries.get(node);
@@ -136,8 +137,8 @@ final class Members {
     }
 
     /**
-     * Whether a secondary is eligible to become primary: it has all committed entries, its devices are
-     * writable, and its lease has been valid for some time, which prevents flapping.
+     * Whether a secondary is eligible to become primary: it has all committed entries, its devices
+     * are writable, and its lease has been valid for some time, which prevents flapping.
      */
     boolean canBePrimary(NodeId node, long committed, long nowNanos) {
         SecondaryState member = secondaries.get(node);

@@ -20,8 +20,8 @@ import java.util.Set;
 
 /**
  * A primary's record of the read leases that it has granted. A lease lasts less than a second,
- * during which a secondary serves reads without contacting the primary (see {@link LocalReads}). One
- * invariant makes these reads linearizable: <em>every lease holder has every acknowledged
+ * during which a secondary serves reads without contacting the primary (see {@link LocalReads}).
+ * One invariant makes these reads linearizable: <em>every lease holder has every acknowledged
  * write</em>. Three rules maintain it.
  *
  * <ul>
@@ -31,8 +31,8 @@ import java.util.Set;
  *       record of earlier leases, so it assumes that each member holds one until it promises, and
  *       that former members hold one until any such lease must have expired.
  *   <li>An access epoch is confirmed only after all read leases have been returned, and new ones go
- *       only to secondaries whose view includes that epoch. Otherwise a deposed owner could read blocks
- *       that have since been overwritten in another layer.
+ *       only to secondaries whose view includes that epoch. Otherwise a deposed owner could read
+ *       blocks that have since been overwritten in another layer.
  * </ul>
  *
  * <p>Lives for one term. Owned by the group's shard.

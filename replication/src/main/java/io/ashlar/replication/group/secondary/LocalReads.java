@@ -32,11 +32,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves reads from a secondary's own store while it holds a read lease from its primary (see {@link
- * ReadLeases}). The secondary then has every acknowledged write, so a block without an uncommitted
- * entry contains the last acknowledged write. All other reads are forwarded to the primary: blocks
- * that are being written, are corrupt, or come from an older layer that has no {@link LayerMaps
- * map} yet. Owned by the group's shard.
+ * Serves reads from a secondary's own store while it holds a read lease from its primary (see
+ * {@link ReadLeases}). The secondary then has every acknowledged write, so a block without an
+ * uncommitted entry contains the last acknowledged write. All other reads are forwarded to the
+ * primary: blocks that are being written, are corrupt, or come from an older layer that has no
+ * {@link LayerMaps map} yet. Owned by the group's shard.
  */
 public final class LocalReads {
     /** A read lease is renewed after {@code 1 / RENEWAL_PART} of its duration. */
