@@ -3,6 +3,7 @@ package io.ashlar.volume.ingress;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.volume.wire.ToIngress;
 import io.ashlar.volume.wire.ToOwner;
@@ -120,10 +121,15 @@ final class Controls {
     /** Resends requests whose owner changed, declined, or lost its stream. */
     void resend() {
         for (Call call : List.copyOf(calls.values())) {
-            VolumeRecord volume = context.metadata().state().volumes().get(call.message.volume());
+            ControlState view = context.metadata().state();
+            VolumeRecord volume = view.volumes().get(call.message.volume());
             if (volume == null) {
-                calls.remove(call.message.id());
-                call.done.run();
+                // A view that is older than the volume does not show that it was deleted.
+                if (!call.message.isUnmapFence()
+                        || call.message.volume().value() < view.nextVolumeId()) {
+                    calls.remove(call.message.id());
+                    call.done.run();
+                }
             } else if (!volume.owner().equals(call.sentTo)) {
                 send(call);
             }
