@@ -131,6 +131,8 @@ public record PgRules(Set<Rule> off) {
          * start. The primary may not have stored them yet, and digests are computed from its disk.
          */
         COPY_UNCOMMITTED,
+        /** A learner lists its chunks for a comparison only after its earlier writes are stored. */
+        LIST_STORED,
         /** Catch-up copies are sent in order with the stream of writes. */
         COPY_IN_ORDER,
         /** A learner is promoted only when it has caught up. */

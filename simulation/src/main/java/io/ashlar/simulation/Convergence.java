@@ -264,6 +264,7 @@ final class Convergence {
         cluster.grafter().ifPresent(CloneWorkload::deleteAll);
         cluster.photographer()
                 .ifPresentOrElse(SnapshotWorkload::deleteAll, cluster::freezeForAMoment);
+        cluster.freezeOthersForAMoment();
         if (!poll(() -> unreclaimed().isEmpty(), budgetNanos)) {
             throw new Violation(
                     "space", "unreferenced blocks remain: " + unreclaimed() + describe());

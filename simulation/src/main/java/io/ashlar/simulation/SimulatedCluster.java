@@ -305,9 +305,13 @@ public final class SimulatedCluster
 
     @Override
     public void freeze(String name) {
+        freeze(volumes, name);
+    }
+
+    private void freeze(List<VolumeId> frozen, String name) {
         log.applySurely(
                 new Command.TakeSnapshots(
-                        volumes.stream()
+                        frozen.stream()
                                 .map(log.newest().volumes()::get)
                                 .map(volume ->
                                         new Command.TakeSnapshots.Part(
@@ -322,12 +326,27 @@ public final class SimulatedCluster
      */
     void freezeForAMoment() {
         if (options.load().changesPools() || options.cached() || options.operation().recovers()) {
-            freeze("last");
-            for (VolumeId volume : volumes) {
-                VolumeRecord record = log.newest().volumes().get(volume);
-                if (record != null) {
-                    record.layers().snapshots().keySet().forEach(layer -> delete(volume, layer));
-                }
+            freezeForAMoment(volumes);
+        }
+    }
+
+    /** A recovery also opens a layer in the volumes of the reservation and mapping workloads. */
+    void freezeOthersForAMoment() {
+        List<VolumeId> others =
+                log.newest().volumes().keySet().stream()
+                        .filter(id -> !volumes.contains(id))
+                        .toList();
+        if (options.operation().recovers() && !others.isEmpty()) {
+            freezeForAMoment(others);
+        }
+    }
+
+    private void freezeForAMoment(List<VolumeId> frozen) {
+        freeze(frozen, "last");
+        for (VolumeId volume : frozen) {
+            VolumeRecord record = log.newest().volumes().get(volume);
+            if (record != null) {
+                record.layers().snapshots().keySet().forEach(layer -> delete(volume, layer));
             }
         }
     }

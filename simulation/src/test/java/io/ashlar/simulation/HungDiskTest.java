@@ -26,7 +26,7 @@ final class HungDiskTest {
     private static final long PATIENCE = 20 * SimWorld.SECOND;
 
     @Test
-    void hostsDoNotWaitForASecondariesDisk() {
+    void hostsDoNotWaitForASecondarysDisk() {
         // Protects everybody who writes to a group from one disk of three.
         write(false);
     }

@@ -77,6 +77,7 @@ public final class Mutants {
         tests.put(PgRules.Rule.SPLIT_STALE_REPLICAS, "SplitAfterMoveTest");
         tests.put(PgRules.Rule.NAMED_DEVICE, "MisplacedGroupTest");
         tests.put(PgRules.Rule.FLATTEN_NEWEST, "FrozenFlatteningTest");
+        tests.put(PgRules.Rule.LIST_STORED, "QueuedWritesTest");
         tests.put(PgRules.Rule.MERGE_LOOKUP, "LayerChangeTest");
         tests.put(PgRules.Rule.PLACE_REGISTERED, "ReturnOnAnotherDiskTest");
         tests.put(PgRules.Rule.HELD_COMMITTED, "ReturnOnAnotherDiskTest");

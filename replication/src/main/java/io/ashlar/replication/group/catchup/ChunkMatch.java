@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * order, so the lists are merged page by page and never held in full.
  *
  * <p>Equal digests are sufficient despite concurrent writes. The learner computed its digest after
- * the catch-up started, so it receives all later entries in order, plus copies of the ranges that
- * were not yet on the primary's disk at the start. Owned by the group's shard.
+ * the catch-up started and its earlier writes were stored. It receives all later entries in order,
+ * plus copies of the ranges that were not yet on the primary's disk at the start. Owned by the
+ * group's shard.
  */
 final class ChunkMatch {
     /** Maximum queued inventory entries. The learner reads at about the primary's speed. */

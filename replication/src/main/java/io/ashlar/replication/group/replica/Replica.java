@@ -205,8 +205,11 @@ public final class Replica {
         write(range, ops(new StoreOp.Lose(pg, range)), done);
     }
 
-    /** Truncates the log after {@code match}, and records what is missing. */
-    public void beginLearning(long match, LearnState state) {
+    /**
+     * Truncates the log after {@code match}, and records what is missing. {@code done} runs after
+     * all earlier writes.
+     */
+    public void beginLearning(long match, LearnState state, Consumer<Boolean> done) {
         log.subList(firstAbove(match), log.size()).clear();
         learnState = state;
         List<StoreOp> ops = ops(new StoreOp.ReplaceLog(pg, List.copyOf(log)));
@@ -218,7 +221,7 @@ public final class Replica {
             committedStored = match;
             ops.add(new StoreOp.Committed(pg, match));
         }
-        write(null, ops, _ -> {});
+        write(null, ops, done);
     }
 
     /**

@@ -259,16 +259,26 @@ public final class Follower {
         }
         progressNanos = environment.clock().nanos();
         isSwitched = false;
-        following =
+        FollowedTerm term =
                 new FollowedTerm(from, start.primaryEpoch(), start.learnId(), start.nextSequence());
+        following = term;
+        // The device does not list the chunks of writes that are still queued.
+        boolean waits = environment.rules().has(Rule.LIST_STORED);
+        Consumer<Boolean> onStored =
+                stored -> {
+                    if (waits && start.full() && stored) {
+                        sendInventory(term, Optional.empty());
+                    }
+                };
         long match = start.full() ? 0 : start.match();
         if (environment.rules().has(Rule.KEEP_DIRTY)) {
-            replica.beginLearning(match, new LearnState(match, start.full(), start.dirty()));
+            replica.beginLearning(
+                    match, new LearnState(match, start.full(), start.dirty()), onStored);
         } else {
-            replica.endLearning(replica.log(), Long.MAX_VALUE, 0, _ -> {});
+            replica.endLearning(replica.log(), Long.MAX_VALUE, 0, onStored);
         }
-        if (start.full()) {
-            sendInventory(following, Optional.empty());
+        if (!waits && start.full()) {
+            sendInventory(term, Optional.empty());
         }
     }
 

@@ -96,7 +96,7 @@ class ReplicaTest {
         List<LogEntry> log = List.of(entry(1, 1), entry(2, 1), entry(3, TOO_MANY_BLOCKS));
         try (ChunkDevice device = RocksChunkDevice.open(config(), _ -> false)) {
             Replica replica = new Replica(PG, device, shard, 100);
-            replica.beginLearning(0, new LearnState(0, true, List.of()));
+            replica.beginLearning(0, new LearnState(0, true, List.of()), _ -> {});
             replica.append(entry(2, 1), data(1), false, stored::add);
             replica.append(entry(3, TOO_MANY_BLOCKS), data(TOO_MANY_BLOCKS), false, stored::add);
             replica.endLearning(log, 2, 3, stored::add);

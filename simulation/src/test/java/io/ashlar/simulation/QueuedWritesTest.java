@@ -1,0 +1,119 @@
+package io.ashlar.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.chunkstore.Blocks;
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.Payload;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.replication.PgReply;
+import io.ashlar.replication.PgRequest;
+import io.ashlar.replication.PgRules;
+import io.ashlar.replication.ReplicationSettings;
+import io.ashlar.simulation.workload.CloneWorkload;
+import io.ashlar.simulation.world.SimDisk;
+import io.ashlar.simulation.world.SimWorld;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A member's disk hangs with writes queued, and hosts then discard those chunks. It must not return
+ * to the group with them (docs/protocol.md, "Learners").
+ */
+final class QueuedWritesTest {
+    private static final List<Long> SEEDS = LongStream.range(1, 17).boxed().toList();
+    private static final int CHUNKS = 24;
+    private static final int CHUNK_BYTES = Sizes.CHUNK_BYTES_MIN;
+    private static final int LOG_ENTRIES = 16;
+    private static final long HANG = 20 * SimWorld.SECOND;
+    private static final long LONG = 120 * SimWorld.SECOND;
+
+    @Test
+    void theLearnerEndsWithoutTheDiscardedChunks() {
+        assertThat(SEEDS).noneMatch(seed -> keepsDiscardedChunks(seed, PgRules.ALL));
+    }
+
+    @Test
+    void withoutTheRuleItKeepsThem() {
+        PgRules mutant = PgRules.without(PgRules.Rule.LIST_STORED);
+        assertThat(SEEDS).anyMatch(seed -> keepsDiscardedChunks(seed, mutant));
+    }
+
+    private static boolean keepsDiscardedChunks(long seed, PgRules rules) {
+        ReplicationSettings shipped = ReplicationSettings.DEFAULT;
+        var settings =
+                shipped.withLimits(LOG_ENTRIES, shipped.copyBytes(), shipped.copyBytesInFlight());
+        SimulatedCluster cluster =
+                new SimulatedCluster(
+                        seed,
+                        Options.random(seed).on(3, 3, 1, 1).withPowerCut(false),
+                        new ReplicationProgram(rules, settings),
+                        false);
+        cluster.world().runFor(SimWorld.SECOND);
+        var create =
+                new Command.CreateVolume(
+                        "db",
+                        "pool",
+                        CHUNKS * CHUNK_BYTES,
+                        CHUNK_BYTES,
+                        512,
+                        0,
+                        cluster.tools().process().id(),
+                        -1);
+        VolumeId volume = new VolumeId(((Outcome.Applied) cluster.submit(create)).value());
+        PgConfig group = cluster.newest().placementGroups().values().iterator().next();
+        NodeId secondary =
+                group.members().keySet().stream()
+                        .filter(node -> !node.equals(group.primary()))
+                        .findFirst()
+                        .orElseThrow();
+        SimDisk hung = cluster.simNode(secondary).disks().getFirst();
+
+        hung.hang(HANG);
+        byte[] bytes = new byte[Sizes.BLOCK_BYTES];
+        Arrays.fill(bytes, (byte) 7);
+        Payload data = Payload.of(bytes);
+        int[] checksums = Blocks.checksummed(data).checksums();
+        forEachChunk(
+                cluster,
+                volume,
+                chunk -> new PgRequest.Write(group.id(), 1, chunk, 0, data, checksums));
+        forEachChunk(
+                cluster,
+                volume,
+                chunk -> new PgRequest.Trim(group.id(), 1, new BlockRange(chunk, 0, 1)));
+        cluster.world().runFor(HANG);
+        cluster.healAllFaults();
+        cluster.convergence().await(LONG);
+
+        assertThat(cluster.newest().placementGroups().get(group.id()).members())
+                .containsKey(secondary);
+        return hung.digests(group.id()).keySet().stream()
+                .anyMatch(chunk -> chunk.volume().equals(volume));
+    }
+
+    private static void forEachChunk(
+            SimulatedCluster cluster, VolumeId volume, Function<ChunkId, PgRequest> request) {
+        List<PgReply> replies = new ArrayList<>();
+        CloneWorkload.Tools tools = cluster.tools();
+        for (int index = 0; index < CHUNKS; index++) {
+            tools.groups()
+                    .submit(
+                            request.apply(new ChunkId(volume, ChunkId.FIRST_LAYER, index)),
+                            tools.shard(),
+                            replies::add);
+        }
+        assertThat(cluster.world().runUntil(() -> replies.size() == CHUNKS, HANG)).isTrue();
+        assertThat(replies).allMatch(PgReply.Done.class::isInstance);
+    }
+}
