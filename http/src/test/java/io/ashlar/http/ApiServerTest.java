@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.BootTimeClock;
-import io.ashlar.http.routes.ApiFixture;
 import io.ashlar.common.HostPort;
+import io.ashlar.http.routes.ApiFixture;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;

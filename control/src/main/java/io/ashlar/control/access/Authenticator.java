@@ -1,12 +1,12 @@
 package io.ashlar.control.access;
 
-import io.ashlar.metadata.state.ApiToken;
-import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Role;
-import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Role;
 import io.ashlar.security.JoinToken;
 import io.ashlar.security.NodeIdentity;
 import io.ashlar.security.Secrets;

@@ -1,11 +1,11 @@
 package io.ashlar.control.backups;
 
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.BackupPolicy;
 import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.ControlAccess;
 import java.util.function.UnaryOperator;
 
 /** Changes the status of a policy from outside its task. */

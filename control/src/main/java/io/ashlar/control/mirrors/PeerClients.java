@@ -1,11 +1,11 @@
 package io.ashlar.control.mirrors;
 
 import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.MirrorPeer;
 import io.ashlar.metadata.state.Names;
-import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.ControlAccess;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.ashlar.control.snapshots;
 
 import io.ashlar.common.LayerSpan;
+import io.ashlar.control.core.ControlException;
 import io.ashlar.metadata.state.SnapshotRecord;
 import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.control.core.ControlException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.ashlar.control.volumes;
 
+import io.ashlar.control.core.ControlException;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.control.core.ControlException;
 import org.jspecify.annotations.Nullable;
 
 /**

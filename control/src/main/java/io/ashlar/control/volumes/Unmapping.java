@@ -1,13 +1,13 @@
 package io.ashlar.control.volumes;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.ChangeRequest;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.LocalNode;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.ChangeRequest;
-import io.ashlar.control.core.ControlAccess;
-import io.ashlar.control.core.LocalNode;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

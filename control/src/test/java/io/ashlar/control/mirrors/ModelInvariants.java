@@ -3,6 +3,7 @@ package io.ashlar.control.mirrors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.control.checks.MirrorGaps;
 import io.ashlar.metadata.command.MirrorChange;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Limits;
@@ -10,7 +11,6 @@ import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.Mirror.Role;
 import io.ashlar.metadata.state.MirrorAttributes;
 import io.ashlar.metadata.state.MirrorPoint;
-import io.ashlar.control.checks.MirrorGaps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,11 +2,11 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.control.health.MirrorMetrics;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.BackupRepository;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Limits;
-import io.ashlar.control.health.MirrorMetrics;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoResult;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.ashlar.node.recovery;
 
 import io.ashlar.common.Reason;
-import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.ashlar.node.recovery;
 
+import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Reason;
 import io.ashlar.common.WireFormatException;
@@ -11,7 +12,6 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.node.exit.OperatorException;
-import io.ashlar.common.HostPort;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.ashlar.node.startup;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.ashlar.chunkstore.DiskParts;
-import io.ashlar.iscsi.IscsiLimits;
-import io.ashlar.node.exit.OperatorException;
 import io.ashlar.http.ApiServer;
+import io.ashlar.iscsi.IscsiLimits;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.exit.OperatorException;
 import io.ashlar.nvme.NvmeTargetConfig;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.ashlar.node.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.HealthSchemas.Condition;
-import io.ashlar.testsupport.Fixtures;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.TlsDirectory;
+import io.ashlar.testsupport.Fixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
