@@ -247,7 +247,7 @@ public final class VolumeRules {
                             + volume.bytes()
                             + " bytes, and does not shrink to "
                             + command.bytes()
-                            + " without --shrink; add it if that is intended");
+                            + " by default; use --shrink if that is intended");
         }
         return step.applied(step.state().withVolume(volume.withBytes(command.bytes())));
     }
