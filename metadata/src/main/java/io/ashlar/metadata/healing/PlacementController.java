@@ -184,10 +184,7 @@ public final class PlacementController {
             return record != null && record.adminState() == AdminState.DRAINING;
         }
 
-        /**
-         * Whether a replica moves although no node is leaving, and no replica is missing or
-         * surplus.
-         */
+        /** Whether a replica moves although no node is leaving, and no replica is surplus. */
         private boolean isForEvenness(PgConfig group, SortedSet<NodeId> wanted) {
             TreeSet<NodeId> given = new TreeSet<>(group.targets());
             given.removeAll(wanted);
@@ -196,17 +193,37 @@ public final class PlacementController {
                     && given.stream().noneMatch(situation.leaving()::contains);
         }
 
-        void take(PgId pg, Placement wanted) {
+        /** The present targets, and as many of the planned ones as are missing. */
+        private Placement withMissing(PgConfig group, SortedSet<NodeId> planned) {
+            TreeSet<NodeId> targets = new TreeSet<>(group.targets());
+            for (NodeId node : planned) {
+                if (targets.size() < planned.size()
+                        && targets.stream().map(this::domain).noneMatch(domain(node)::equals)) {
+                    targets.add(node);
+                }
+            }
+            return new Placement(group.preferred(), targets);
+        }
+
+        private String domain(NodeId node) {
+            NodeRecord record = state.nodes().get(node);
+            return record == null ? "" : record.failureDomain();
+        }
+
+        void take(PgId pg, Placement planned) {
             PgConfig group = state.placementGroups().get(pg);
             if (group == null) {
                 return;
             }
-            if (wanted.targets().equals(group.targets()) && isDraining(wanted.primary())) {
+            if (planned.targets().equals(group.targets()) && isDraining(planned.primary())) {
                 return; // the drain is paused: the node must not become preferred primary again
             }
-            boolean isForEvenness = isForEvenness(group, wanted.targets());
+            boolean isForEvenness = isForEvenness(group, planned.targets());
             uneven += isForEvenness ? 1 : 0;
-            if ((isForEvenness && !mayRebalance && situation.rules().has(Rule.EVEN_BY_JOB))
+            boolean awaitsJob =
+                    isForEvenness && !mayRebalance && situation.rules().has(Rule.EVEN_BY_JOB);
+            Placement wanted = awaitsJob ? withMissing(group, planned.targets()) : planned;
+            if ((awaitsJob && wanted.targets().equals(group.targets()))
                     || taken.size() >= CHANGES_MAX) {
                 return;
             }

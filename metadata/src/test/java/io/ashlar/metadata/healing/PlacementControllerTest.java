@@ -3,6 +3,7 @@ package io.ashlar.metadata.healing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
@@ -26,6 +27,7 @@ import io.ashlar.metadata.state.VolumeLayers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -411,6 +413,29 @@ class PlacementControllerTest {
         assertThat(count(false).values()).containsOnly(48);
         assertThat(last().kind()).isInstanceOf(JobKind.Rebalance.class);
         assertThat(last().state()).isEqualTo(JobRecord.State.DONE);
+    }
+
+    @Test
+    void missingReplicasAreAddedToAnUnevenPoolWithoutARebalance() {
+        found(3, 2);
+        cluster.applied(
+                new Command.ChangeSettings(
+                        SETTINGS,
+                        new ClusterSettings(
+                                Duration.ofSeconds(600), MOVES_MAX, false, 1 << 20, 1 << 30)));
+        for (int id = 4; id <= 12; id++) {
+            cluster.applied(new Command.RegisterNode(Fixture.node(id, 1, "host" + id, 1)));
+        }
+        Map<PgId, PgConfig> before = cluster.state().placementGroups();
+
+        cluster.applied(new Command.SetReplicas(cluster.state().pools().firstKey(), 3, 1));
+        settle();
+
+        assertThat(cluster.state().placementGroups().values())
+                .allSatisfy(group ->
+                        assertThat(group.targets())
+                                .hasSize(3)
+                                .containsAll(before.get(group.id()).targets()));
     }
 
     @Test
