@@ -53,6 +53,7 @@ final class Invariants implements SimDisk.Observer {
     private final Map<VolumeId, Integer> pools = new HashMap<>();
 
     private final Map<VolumeId, Durability> promises = new HashMap<>();
+    private boolean hasLostCaches;
 
     Invariants(SimulatedCluster cluster) {
         this.cluster = cluster;
@@ -322,14 +323,26 @@ final class Invariants implements SimDisk.Observer {
                 throw new Violation(
                         "R6", leader + " leads, and alone has lost what it had cached: " + former);
             }
+            BlockRange range = blocks(volume.chunk(region.chunk()), region);
+            if (disk.isLost(config.id(), volume.layers().layers(volume.id()), range)) {
+                continue; // marked as lost, so it serves no read of it
+            }
             long left = value(disk, config.id(), volume, region, false);
             Operation flushed = cluster.ledger().lastFlushed(region.register());
             if (flushed != null && left != flushed.value() && !mayHaveReplaced(left, flushed)) {
                 throw new Violation(
                         "R6", "only " + left + " is left, though flushed was " + flushed);
             }
+            hasLostCaches = true;
             cluster.ledger().lose(region.register(), left);
         }
+    }
+
+    /**
+     * Whether a group has continued without cached writes, since several of its members lost power.
+     */
+    boolean hasLostCaches() {
+        return hasLostCaches;
     }
 
     private static boolean isCached(VolumeRecord volume) {

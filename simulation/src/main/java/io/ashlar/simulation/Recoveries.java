@@ -1,5 +1,6 @@
 package io.ashlar.simulation;
 
+import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.recovery.RecoveryPlan;
@@ -51,13 +52,14 @@ final class Recoveries {
                         "the log",
                         world.random().chance(0.5));
         RecoveryPlan plan = new RecoveryPlan(saved, surveys, millis);
-        if (!plan.groupsWithLoss().isEmpty()) {
+        List<PgId> withLoss =
+                plan.groupsWithLoss().stream()
+                        .filter(group -> !hasLostCachedWrites(group, surveys))
+                        .toList();
+        if (!withLoss.isEmpty()) {
             throw new Violation(
                     "recovery",
-                    "all disks were surveyed, but "
-                            + plan.groupsWithLoss()
-                            + " would lose writes: "
-                            + surveys);
+                    "all disks were surveyed, but " + withLoss + " would lose writes: " + surveys);
         }
         ControlState state = plan.state();
         state.recovery()
@@ -77,6 +79,26 @@ final class Recoveries {
                     world.random().between(0, OPEN_NANOS_MAX),
                     () -> cluster.submit(new Command.FinishRecovery()));
         }
+    }
+
+    /**
+     * Whether a power cut made the group continue from a shorter log, and a former member still has
+     * the longer one. The plan rightly reports that, and the ledger still checks that nothing else
+     * is lost.
+     */
+    private boolean hasLostCachedWrites(PgId group, List<Survey> surveys) {
+        List<Survey.Replica> replicas =
+                surveys.stream()
+                        .flatMap(survey -> survey.replicas().stream())
+                        .filter(replica -> replica.group().equals(group))
+                        .toList();
+        return cluster.invariants().hasLostCaches()
+                && replicas.stream()
+                        .anyMatch(newer ->
+                                replicas.stream()
+                                        .anyMatch(older ->
+                                                older.epoch() < newer.epoch()
+                                                        && older.committed() > newer.sequence()));
     }
 
     private Survey survey(SimNode node, List<StoredReplicas> opened) {
