@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** An in-flight request from a volume's owner. {@code answered} prevents a second reply. */
 final class OwnerRequest {
+    static final long NO_BARRIER = -1;
+
     final PgRequest what;
     final RequestOrigin origin;
 
@@ -26,6 +28,11 @@ final class OwnerRequest {
     final boolean isForHost;
 
     boolean answered;
+
+    /**
+     * The log index of a read barrier that began after its arrival; the maximum until that ends.
+     */
+    long barrierIndex = NO_BARRIER;
 
     /** Whether a read ignores the layer map, after an attempt by it has failed. */
     boolean readsAllLayers;

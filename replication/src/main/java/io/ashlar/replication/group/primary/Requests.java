@@ -216,6 +216,18 @@ public final class Requests {
         waitingForView.add(request);
     }
 
+    /** Admits a request that waits for a view again, or tells its sender to retry. */
+    void endViewWait(OwnerRequest request, boolean isConfirmed) {
+        if (request.answered || !waitingForView.remove(request)) {
+            return;
+        }
+        if (isConfirmed) {
+            admit(request);
+        } else {
+            finish(request, new PgReply.Busy("this node has no contact with a leader"));
+        }
+    }
+
     /** Registers a read, so that the blocks it may access are not reclaimed before it completes. */
     void beginRead(OwnerRequest request) {
         reads.add(request);

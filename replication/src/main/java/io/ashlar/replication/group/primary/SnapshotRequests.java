@@ -66,7 +66,7 @@ final class SnapshotRequests {
             requests.awaitView(request);
             return;
         }
-        if (mayArrive(volume)) {
+        if (mayArrive(request, volume)) {
             requests.awaitView(request);
             return;
         }
@@ -96,11 +96,28 @@ final class SnapshotRequests {
     }
 
     /**
-     * Whether the volume is moving into this pool. The requester may have a newer view in which the
-     * move is complete.
+     * Whether the requester may have a newer view, in which the volume has moved into this pool.
+     * This view may lack even the start of that move, so only a read barrier rules it out.
      */
-    private boolean mayArrive(VolumeRecord volume) {
-        return volume.pool() != pg.pool() && PoolMoves.mayBeIn(group.view(), volume, pg.pool());
+    private boolean mayArrive(OwnerRequest request, VolumeRecord volume) {
+        if (volume.pool() == pg.pool()) {
+            return false;
+        }
+        if (PoolMoves.mayBeIn(group.view(), volume, pg.pool())) {
+            return true;
+        }
+        if (request.barrierIndex == OwnerRequest.NO_BARRIER) {
+            request.barrierIndex = Long.MAX_VALUE;
+            environment
+                    .metadata()
+                    .readBarrier(
+                            group.shard(),
+                            index -> {
+                                request.barrierIndex = index;
+                                requests.endViewWait(request, index >= 0);
+                            });
+        }
+        return group.viewIndex() < request.barrierIndex;
     }
 
     void listChanges(OwnerRequest request, PgRequest.ListChanges list, VolumeRecord volume) {
@@ -184,7 +201,8 @@ final class SnapshotRequests {
      */
     private void scan(OwnerRequest request, List<ChunkId> of, int count, ChunkScan scan) {
         VolumeRecord volume = group.view().volumes().get(of.getFirst().volume());
-        if (of.stream().anyMatch(this::isNotInViewYet) || (volume != null && mayArrive(volume))) {
+        if (of.stream().anyMatch(this::isNotInViewYet)
+                || (volume != null && mayArrive(request, volume))) {
             requests.awaitView(request);
             return;
         }
