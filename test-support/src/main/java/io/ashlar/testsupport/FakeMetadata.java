@@ -37,7 +37,7 @@ public final class FakeMetadata implements MetadataClient {
     /** What this node sees while it lags; it catches up by a command or a barrier of its own. */
     private @Nullable ControlState behind;
 
-    /** What somebody else does just before the next command; nothing by default. */
+    /** Another client's command to apply just before the next one, if any. */
     private @Nullable Command first;
 
     private ControlState state = ControlState.initial();
@@ -66,7 +66,7 @@ public final class FakeMetadata implements MetadataClient {
         behind = seen;
     }
 
-    /** Has somebody else's command come in between a look at the state and the next command. */
+    /** Simulates a race: applies this command just before the next submitted one. */
     public synchronized void interpose(Command command) {
         first = command;
     }
@@ -103,7 +103,7 @@ public final class FakeMetadata implements MetadataClient {
         List.copyOf(listeners.values()).forEach(Runnable::run);
     }
 
-    /** Applies a command of somebody else. */
+    /** Applies another client's command, and fails if it is rejected. */
     public void apply(Command command) {
         submit(
                 command,

@@ -48,7 +48,8 @@ public final class AdminApi {
     private final Operations operations;
 
     /**
-     * @param diagnostics adds this node's files to a support bundle, with so many bytes of its log
+     * @param diagnostics adds this node's files to a support bundle, given the log size limit in
+     *     bytes
      */
     public AdminApi(
             Operations operations, NodeClient nodes, ObjIntConsumer<BundleWriter> diagnostics) {

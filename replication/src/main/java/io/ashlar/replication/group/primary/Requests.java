@@ -216,7 +216,7 @@ public final class Requests {
         waitingForView.add(request);
     }
 
-    /** Admits a request that waits for a view again, or tells its sender to retry. */
+    /** After a read barrier, readmits the waiting request; replies Busy if the barrier failed. */
     void endViewWait(OwnerRequest request, boolean isConfirmed) {
         if (request.answered || !waitingForView.remove(request)) {
             return;
