@@ -91,6 +91,11 @@
           (reset! links observed))))
     (f)))
 
+(defn- await-catch-up! [{:keys [cluster interrupted say]}]
+  (say (str "a replica is out of sync again; health: "
+            (mapv :message (:conditions (cluster/ask cluster "/v1/health")))))
+  (nemesis/await-health! cluster interrupted))
+
 (defn- exercise!
   "Runs the workloads and the faults. Returns the final state of the replicas."
   [{:keys [cluster interrupted say] :as env} {:keys [seed faults] :as options}]
@@ -107,7 +112,8 @@
     (if (realized? interrupted)
       {:error "the run was interrupted"}
       (do (final-reads! env opened)
-          (replicas/final-state cluster (:volumes env) (some #{:bit-flip} faults))))))
+          (replicas/final-state cluster (:volumes env) (some #{:bit-flip} faults)
+                                #(await-catch-up! env))))))
 
 (defn run-test!
   "Runs a test against a healthy cluster, undoes its faults, and deletes its volumes and hosts.

@@ -40,6 +40,17 @@
 (defn- equal? [{:keys [groups error]}]
   (and (not error) (every? #(apply = (vals (:digests %))) groups)))
 
+(defn- collect-complete
+  "On an overloaded machine a node can be found slow without any fault, often just after it has
+  started. Its replicas then go out of sync for a while."
+  [cluster volumes await-health!]
+  (loop [attempts 3]
+    (let [state (collect cluster volumes)]
+      (if (or (= 1 attempts) (every? #(>= (count (:digests %)) (:wanted %)) (:groups state)))
+        state
+        (do (await-health!)
+            (recur (dec attempts)))))))
+
 (defn- scrub!
   "Runs a deep scrub. Returns whether all intact replicas were equal."
   [cluster]
@@ -53,10 +64,12 @@
 (defn final-state
   "The :replicas of a run. Blocks of deleted snapshots are reclaimed in the background, so a
   difference counts only if it lasts. If blocks were `damaged?` on purpose, a scrub repairs them
-  first; that must not hide a difference between intact replicas."
-  [cluster volumes damaged?]
-  (let [before (collect cluster volumes)]
+  first; that must not hide a difference between intact replicas. Calls `await-health!` if a
+  replica is missing."
+  [cluster volumes damaged? await-health!]
+  (let [collect! #(collect-complete cluster volumes await-health!)
+        before (collect!)]
     (if (or (equal? before) (and damaged? (not (scrub! cluster))))
       before
-      (or (concurrent/poll 10 #(let [state (collect cluster volumes)] (when (equal? state) state)))
-          (collect cluster volumes)))))
+      (or (concurrent/poll 10 #(let [state (collect!)] (when (equal? state) state)))
+          (collect!)))))
