@@ -8,6 +8,7 @@ import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.replication.StoredReplicas;
@@ -97,8 +98,18 @@ final class Recoveries {
                         .anyMatch(newer ->
                                 replicas.stream()
                                         .anyMatch(older ->
-                                                older.epoch() < newer.epoch()
+                                                older.epoch() < epochOf(newer)
                                                         && older.committed() > newer.sequence()));
+    }
+
+    /** A member continues its log in the group's epoch, even before that has an entry. */
+    private long epochOf(Survey.Replica replica) {
+        PgConfig config = cluster.newest().placementGroups().get(replica.group());
+        boolean isMember =
+                config != null
+                        && config.members().values().stream()
+                                .anyMatch(member -> member.device().equals(replica.device()));
+        return isMember ? config.epoch() : replica.epoch();
     }
 
     private Survey survey(SimNode node, List<StoredReplicas> opened) {
