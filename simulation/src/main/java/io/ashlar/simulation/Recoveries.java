@@ -105,10 +105,12 @@ final class Recoveries {
     /** A member continues its log in the group's epoch, even before that has an entry. */
     private long epochOf(Survey.Replica replica) {
         PgConfig config = cluster.newest().placementGroups().get(replica.group());
+        if (config == null) {
+            return replica.epoch();
+        }
         boolean isMember =
-                config != null
-                        && config.members().values().stream()
-                                .anyMatch(member -> member.device().equals(replica.device()));
+                config.members().values().stream()
+                        .anyMatch(member -> member.device().equals(replica.device()));
         return isMember ? config.epoch() : replica.epoch();
     }
 
