@@ -125,17 +125,9 @@ final class Convergence {
 
     /** Waits for convergence, and fails if it exceeds the budget. */
     void await(long budgetNanos) {
-        if (poll(this::isConverged, budgetNanos)) {
+        if (poll(this::isConverged, budgetNanos)
+                || (endSpikes(budgetNanos) && poll(this::isConverged, budgetNanos))) {
             return;
-        }
-        // Latency spikes outlast the other faults. Under load they can make nodes slow, and those
-        // are rightly kept out of their groups.
-        if (cluster.network().hasSpikes() && hasSlowComponent()) {
-            cluster.network().endSpikes();
-            if (poll(() -> !hasSlowComponent(), HOLD_DOWN_NANOS_MAX + budgetNanos)
-                    && poll(this::isConverged, budgetNanos)) {
-                return;
-            }
         }
         throw new Violation(
                 "liveness",
@@ -143,6 +135,18 @@ final class Convergence {
                         + budgetNanos / SimWorld.SECOND
                         + " s after everything had healed: "
                         + describe());
+    }
+
+    /**
+     * Latency spikes outlast the other faults. Frequent long ones make nodes slow, and restart
+     * catch-ups and scrubs. Returns whether there were any, and no component is slow afterwards.
+     */
+    private boolean endSpikes(long budgetNanos) {
+        if (!cluster.network().hasSpikes()) {
+            return false;
+        }
+        cluster.network().endSpikes();
+        return poll(() -> !hasSlowComponent(), HOLD_DOWN_NANOS_MAX + budgetNanos);
     }
 
     private boolean hasSlowComponent() {
@@ -189,7 +193,9 @@ final class Convergence {
         do {
             before = cluster.log().newest().placementGroups();
             long job = cluster.startScrub();
-            if (!cluster.world().runUntil(() -> isScrubbed(job), budgetNanos)) {
+            BooleanSupplier ends =
+                    () -> cluster.world().runUntil(() -> isScrubbed(job), budgetNanos);
+            if (!ends.getAsBoolean() && !(endSpikes(budgetNanos) && ends.getAsBoolean())) {
                 throw new Violation("liveness", "scrubs do not end: " + describe());
             }
             // A member that joined in the meantime was not fully scrubbed.
