@@ -82,6 +82,7 @@
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
     <jacoco.version>0.8.15</jacoco.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <openapi-generator.version>7.27.0</openapi-generator.version>
     <spotless.version>3.11.0</spotless.version>
     <errorprone.checks>-XepDisableAllWarnings -Xep:CheckReturnValue:OFF -Xep:MissingOverride:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:StringSplitter:OFF -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:OperatorPrecedence:ERROR -Xep:DefaultCharset:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:FallThrough:ERROR</errorprone.checks>
     <!-- Test classes that are older than Error Prone's check of tests and do not pass it. Do not add to the list. -->

@@ -6,6 +6,7 @@
   <name>Ashlar: measurements</name>
 
   <dependencies>
+    <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-api</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-common</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-chunk-store</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-security</artifactId></dependency>

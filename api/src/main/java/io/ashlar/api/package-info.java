@@ -1,7 +1,6 @@
 /**
- * Requests and responses of the administration API: records that map to JSON one to one. Nodes and
- * the {@code ashlar} command share them. Within one API version, fields are added but never renamed
- * or redefined.
+ * The administration API as its clients and the nodes share it: {@code openapi.yaml}, the records
+ * that are generated from it, and {@link io.ashlar.api.ApiClient}.
  */
 @NullMarked
 package io.ashlar.api;

@@ -1,9 +1,8 @@
 package io.ashlar.cli;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HealthSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.cli.backup.BackupCommand;
-import io.ashlar.cli.client.Views;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.commands.ApiCommand;
 import io.ashlar.cli.commands.ClusterCommand;
 import io.ashlar.cli.commands.DeviceCommand;
@@ -187,7 +186,7 @@ public final class Main implements Runnable {
     void status(@Mixin Connection connection) {
         JsonNode json = connection.client().get("/v1/status");
         connection.print(
-                json, () -> StatusText.status(Views.of(json, ClusterSchemas.Status.class)));
+                json, () -> StatusText.status(ClusterClient.convert(json, Schemas.Status.class)));
     }
 
     @Command(
@@ -206,7 +205,7 @@ public final class Main implements Runnable {
         JsonNode json =
                 connection.client().get("/v1/capacity" + (lose == null ? "" : "?lose=" + lose));
         connection.print(
-                json, () -> CapacityText.all(Views.of(json, ClusterSchemas.Capacity.class)));
+                json, () -> CapacityText.all(ClusterClient.convert(json, Schemas.Capacity.class)));
     }
 
     @Command(
@@ -229,7 +228,7 @@ public final class Main implements Runnable {
         JsonNode json = connection.client().get("/v1/audit?limit=" + limit);
         connection.print(
                 json,
-                () -> AuditText.entries(List.of(Views.of(json, ClusterSchemas.Audit[].class))));
+                () -> AuditText.entries(List.of(ClusterClient.convert(json, Schemas.Audit[].class))));
     }
 
     @Command(
@@ -242,7 +241,7 @@ public final class Main implements Runnable {
                 json,
                 () ->
                         AuditText.events(
-                                List.of(Views.of(json, HealthSchemas.ClusterEvent[].class))));
+                                List.of(ClusterClient.convert(json, Schemas.ClusterEvent[].class))));
     }
 
     @Command(
@@ -252,7 +251,7 @@ public final class Main implements Runnable {
                             + " automatically.")
     void rebalance(@Mixin Connection connection) {
         JobCommand.start(
-                connection, new ClusterSchemas.StartJob("REBALANCE", null, null, null, null));
+                connection, new Schemas.StartJob("REBALANCE", null, null, null, null));
     }
 
     @Command(

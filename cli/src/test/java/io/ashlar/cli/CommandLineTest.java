@@ -3,8 +3,8 @@ package io.ashlar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ashlar.api.StatisticsSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.commands.ApiBatch;
 import io.ashlar.cli.commands.TopCommand;
 import io.ashlar.cli.common.TimeSpan;
@@ -193,7 +193,7 @@ class CommandLineTest {
 
     private static List<String> batch(String node, String lines) throws IOException {
         StringWriter responses = new StringWriter();
-        new ApiBatch(new ApiClient(node), new PrintWriter(responses))
+        new ApiBatch(new ClusterClient(node), new PrintWriter(responses))
                 .run(new BufferedReader(new StringReader(lines)));
         return responses.toString().lines().toList();
     }
@@ -630,7 +630,7 @@ class CommandLineTest {
                         .replace("%s", one.replace("%s", io));
         String text =
                 TopCommand.text(
-                        MAPPER.readValue(activity, StatisticsSchemas.Activity.class),
+                        MAPPER.readValue(activity, Schemas.Activity.class),
                         20,
                         false,
                         width);
@@ -698,7 +698,7 @@ class CommandLineTest {
         "http://192.0.2.1/ashlar/, http://192.0.2.1/ashlar"
     })
     void readsAddresses(String text, String uri) {
-        assertThat(new ApiClient(text + ", ").nodes()).containsExactly(URI.create(uri));
+        assertThat(new ClusterClient(text + ", ").nodes()).containsExactly(URI.create(uri));
     }
 
     /** Protects from files that hold something else; what they hold is not printed. */

@@ -1,6 +1,6 @@
 package io.ashlar.http;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.Clock;
 import io.ashlar.common.HostPort;
 import io.ashlar.control.access.Authenticator;
@@ -304,12 +304,12 @@ public final class ApiServer implements AutoCloseable {
         return handlers.build();
     }
 
-    private static ClusterSchemas.Failure failure(Status status) {
+    private static Schemas.Failure failure(Status status) {
         return switch (status.code()) {
             case 413 -> tooLarge(SnapshotContents.PIECE_BYTES_MAX).failure();
             case 500 -> AdminApi.INTERNAL_FAILURE;
             default ->
-                    new ClusterSchemas.Failure(
+                    new Schemas.Failure(
                             "invalid",
                             "the HTTP request cannot be processed: " + status.reasonPhrase(),
                             "check its method, path and headers");

@@ -1,14 +1,14 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.api.ApiClient;
+import io.ashlar.api.Request;
+import io.ashlar.api.Response;
+import io.ashlar.api.TlsContexts;
 import io.ashlar.security.ClusterTrust;
 import io.ashlar.security.Pem;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class AshlarCluster {
     private final Path directory;
     private final String network;
     private final Optional<Login> login;
-    private final HttpClient http;
+    private final ApiClient client;
     private final String target;
 
     /** Starts a cluster with a volume {@code demo} of this size, and waits until it is healthy. */
@@ -111,10 +111,7 @@ final class AshlarCluster {
                 security.isEmpty()
                         ? Optional.empty()
                         : Optional.of(Login.read(directory.resolve("login.json")));
-        HttpClient.Builder client = HttpClient.newBuilder();
-        login.ifPresent(
-                saved -> client.sslContext(ClusterTrust.of(Pem.certificate(saved.ca)).context()));
-        this.http = client.build();
+        this.client = new ApiClient(login.map(saved -> ClusterTrust.of(Pem.certificate(saved.ca)).context()).orElseGet(TlsContexts::none), REQUEST_LIMIT);
         this.target = status().path("target").asString();
     }
 
@@ -354,27 +351,13 @@ final class AshlarCluster {
                                 + network
                                 + node
                                 + ":"
-                                + API_PORT
-                                + path);
-        JsonMapper json = JsonMapper.shared();
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri)
-                        .timeout(REQUEST_LIMIT)
-                        .header("Content-Type", "application/json")
-                        .method(
-                                method,
-                                method.equals("GET")
-                                        ? BodyPublishers.noBody()
-                                        : BodyPublishers.ofString(json.writeValueAsString(body)));
-        login.ifPresent(saved -> request.header("Authorization", "Bearer " + saved.token));
-        try {
-            HttpResponse<String> response = http.send(request.build(), BodyHandlers.ofString());
-            if (response.statusCode() >= 400) {
-                throw new BenchmarkException(method + " " + uri + ": " + response.body());
-            }
-            return response.body();
+                                + API_PORT);
+var request = new Request(method, path, method.equals("GET") ? null : body, REQUEST_LIMIT).token(login.map(Login::token).orElse(""));
+try { Response response = client.send(uri, request); String text = new String(response.body(), StandardCharsets.UTF_8);
+if (!response.isSuccess()) { throw new BenchmarkException(method + " " + uri + path + ": " + text); }
+return text;
         } catch (IOException e) {
-            throw new BenchmarkException(method + " " + uri + ": " + e);
+            throw new BenchmarkException(method + " " + uri + path + ": " + e);
         } catch (InterruptedException e) {
             throw new BenchmarkException("interrupted");
         }

@@ -1,8 +1,7 @@
 package io.ashlar.cli.backup;
 
-import io.ashlar.api.BackupSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
@@ -80,7 +79,7 @@ public final class BackupCommand {
             JsonNode json = connection.client().get(PolicyCommand.path(name));
             connection.print(
                     json,
-                    () -> BackupText.policy(Views.of(json, BackupSchemas.BackupPolicy.class)));
+                    () -> BackupText.policy(ClusterClient.convert(json, Schemas.BackupPolicy.class)));
             return;
         }
         JsonNode policies = connection.client().get(PolicyCommand.PATH);
@@ -93,11 +92,11 @@ public final class BackupCommand {
                 () ->
                         BackupText.policies(
                                         List.of(
-                                                Views.of(
+                                                ClusterClient.convert(
                                                         policies,
-                                                        BackupSchemas.BackupPolicy[].class)))
+                                                        Schemas.BackupPolicy[].class)))
                                 + BackupText.fills(
-                                        List.of(Views.of(fills, BackupSchemas.Fill[].class))));
+                                        List.of(ClusterClient.convert(fills, Schemas.Fill[].class))));
     }
 
     @Command(
@@ -112,7 +111,7 @@ public final class BackupCommand {
                 json,
                 () ->
                         BackupText.backups(
-                                List.of(Views.of(json, BackupSchemas.VolumeBackup[].class))));
+                                List.of(ClusterClient.convert(json, Schemas.VolumeBackup[].class))));
     }
 
     /** Oldest first. Warns of series that are unreadable. */
@@ -128,7 +127,7 @@ public final class BackupCommand {
         }
         BackupText.warnings(
                         all.valueStream()
-                                .map(series -> Views.of(series, BackupSchemas.BackupSeries.class))
+                                .map(series -> ClusterClient.convert(series, Schemas.BackupSeries.class))
                                 .toList())
                 .forEach(connection::warn);
         return JsonNodeFactory.instance
@@ -168,7 +167,7 @@ public final class BackupCommand {
         String path =
                 RepositoryCommand.path(repository)
                         + (isSeries ? "/series/" : "/backups/")
-                        + ApiClient.segment(id)
+                        + ClusterClient.segment(id)
                         + (isForced ? "?force=true" : "");
         new CleanupRequest(connection, "DELETE", path)
                 .send(
@@ -252,9 +251,9 @@ public final class BackupCommand {
                             description = "Encrypt them, even if the originals were not encrypted.")
                     boolean isEncrypted) {
         var request =
-                new BackupSchemas.RestoreBackup(
+                new Schemas.RestoreBackup(
                         repository, backup, volumes, name, suffix, pool, isEncrypted ? true : null);
         JsonNode json = connection.client().change("POST", "/v1/restores", request);
-        wait.forFills(connection, json, () -> List.of(Views.of(json, BackupSchemas.Fill[].class)));
+        wait.forFills(connection, json, () -> List.of(ClusterClient.convert(json, Schemas.Fill[].class)));
     }
 }

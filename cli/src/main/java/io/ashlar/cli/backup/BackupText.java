@@ -1,6 +1,6 @@
 package io.ashlar.cli.backup;
 
-import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.Backup;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Table;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class BackupText {
     private BackupText() {}
 
-    static String repositories(List<BackupSchemas.BackupRepository> repositories) {
+    static String repositories(List<Schemas.BackupRepository> repositories) {
         Table table = new Table("REPOSITORY", "URL", "ENDPOINT");
         repositories.forEach(each -> table.row(each.name(), each.url(), orDash(each.endpoint())));
         return repositories.isEmpty()
@@ -29,7 +29,7 @@ final class BackupText {
                 : table.render();
     }
 
-    static String checks(List<BackupSchemas.RepositoryCheck> checks) {
+    static String checks(List<Schemas.RepositoryCheck> checks) {
         Table table = new Table("NODE", "RESULT");
         checks.forEach(check ->
                 table.row(
@@ -43,9 +43,9 @@ final class BackupText {
         return table.render();
     }
 
-    static String backups(List<BackupSchemas.VolumeBackup> backups) {
+    static String backups(List<Schemas.VolumeBackup> backups) {
         Table table = new Table("BACKUP", "POLICY", "TIME", "VOLUMES");
-        for (BackupSchemas.VolumeBackup backup : backups) {
+        for (Schemas.VolumeBackup backup : backups) {
             String volumes =
                     backup.volumes().entrySet().stream()
                             .map(volume ->
@@ -64,9 +64,9 @@ final class BackupText {
     }
 
     /** What a list of these series' backups does not show. */
-    static List<String> warnings(List<BackupSchemas.BackupSeries> all) {
+    static List<String> warnings(List<Schemas.BackupSeries> all) {
         List<String> warnings = new ArrayList<>();
-        for (BackupSchemas.BackupSeries series : all) {
+        for (Schemas.BackupSeries series : all) {
             String name = "series " + Backup.id(UUID.fromString(series.id()));
             if (series.problem() != null) {
                 warnings.add(name + ": " + PrintableText.escape(series.problem()));
@@ -78,7 +78,7 @@ final class BackupText {
     }
 
     /** Those that a policy names, and those that it selects. */
-    static List<String> volumes(BackupSchemas.BackupPolicy policy) {
+    static List<String> volumes(Schemas.BackupPolicy policy) {
         return Stream.concat(
                         policy.volumes().stream(),
                         Objects.requireNonNullElse(policy.selectedVolumes(), List.<String>of())
@@ -86,10 +86,10 @@ final class BackupText {
                 .toList();
     }
 
-    static String policies(List<BackupSchemas.BackupPolicy> policies) {
+    static String policies(List<Schemas.BackupPolicy> policies) {
         Table table =
                 new Table("POLICY", "REPOSITORY", "VOLUMES", "LAST", "NEXT", "STORED", "STATE");
-        for (BackupSchemas.BackupPolicy policy : policies) {
+        for (Schemas.BackupPolicy policy : policies) {
             table.row(
                     policy.name(),
                     policy.repository(),
@@ -104,7 +104,7 @@ final class BackupText {
                 : table.render();
     }
 
-    static String fills(List<BackupSchemas.Fill> fills) {
+    static String fills(List<Schemas.Fill> fills) {
         Table table = new Table("FILLING", "FROM", "JOB", "DONE");
         fills.forEach(fill ->
                 table.row(
@@ -115,7 +115,7 @@ final class BackupText {
         return fills.isEmpty() ? "" : "\n" + table.render();
     }
 
-    static String policy(BackupSchemas.BackupPolicy policy) {
+    static String policy(Schemas.BackupPolicy policy) {
         Map<String, String> lines = new LinkedHashMap<>();
         lines.put("policy", policy.name());
         lines.put("volumes", String.join(", ", volumes(policy)));
@@ -179,8 +179,8 @@ final class BackupText {
         return text.toString();
     }
 
-    static String last(BackupSchemas.BackupPolicy policy) {
-        BackupSchemas.LastBackup last = policy.last();
+    static String last(Schemas.BackupPolicy policy) {
+        Schemas.LastBackup last = policy.last();
         return last == null
                 ? "no backup yet"
                 : "backup %s of %s: %s read, %s stored"
@@ -191,8 +191,8 @@ final class BackupText {
                                 ByteSize.format(last.storedBytes()));
     }
 
-    private static String state(BackupSchemas.BackupPolicy policy) {
-        BackupSchemas.BackupTask task = policy.task();
+    private static String state(Schemas.BackupPolicy policy) {
+        Schemas.BackupTask task = policy.task();
         if (task != null && !task.isFailed()) {
             String percent =
                     task.totalBytes() == 0

@@ -1,7 +1,7 @@
 package io.ashlar.cli.backup;
 
-import io.ashlar.api.BackupSchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
@@ -21,7 +21,7 @@ record CleanupRequest(Connection connection, String method, String path) {
         if (confirmation.showsAction()) {
             JsonNode trial = complete(path + (path.contains("?") ? "&" : "?") + "dryRun=true");
             Confirmation.Action action =
-                    what.apply(Views.of(trial, BackupSchemas.BackupCleanup.class).deleted());
+                    what.apply(ClusterClient.convert(trial, Schemas.BackupCleanup.class).deleted());
             if (confirmation.isDryRun()) {
                 connection.print(trial, () -> Confirmation.would(action));
                 return;
@@ -32,7 +32,7 @@ record CleanupRequest(Connection connection, String method, String path) {
         connection.print(
                 json,
                 () -> {
-                    var result = Views.of(json, BackupSchemas.BackupCleanup.class);
+                    var result = ClusterClient.convert(json, Schemas.BackupCleanup.class);
                     return result.deleted().size()
                             + " backups deleted, "
                             + ByteSize.format(result.freedBytes())

@@ -1,6 +1,6 @@
 package io.ashlar.cli.backup;
 
-import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.Backup;
 import io.ashlar.backup.BackupImage;
 import io.ashlar.backup.Catalog;
@@ -140,7 +140,7 @@ final class ExtractCommand implements Runnable {
                 BackupText.backups(
                         Catalog.backups(all).stream()
                                 .map(backup ->
-                                        new BackupSchemas.VolumeBackup(
+                                        new Schemas.VolumeBackup(
                                                 backup.id(),
                                                 backup.policy(),
                                                 Instant.ofEpochSecond(backup.millis() / 1000)

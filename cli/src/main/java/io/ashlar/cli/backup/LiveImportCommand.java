@@ -1,7 +1,7 @@
 package io.ashlar.cli.backup;
 
-import io.ashlar.api.BackupSchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Connection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +43,8 @@ public final class LiveImportCommand implements Runnable {
     @Override
     public void run() {
         var request =
-                new BackupSchemas.LiveImport(name, source, pool, logicalBlockBytes, isEncrypted);
+                new Schemas.LiveImport(name, source, pool, logicalBlockBytes, isEncrypted);
         JsonNode json = connection.client().change("POST", "/v1/live-imports", request);
-        wait.forFills(connection, json, () -> List.of(Views.of(json, BackupSchemas.Fill.class)));
+        wait.forFills(connection, json, () -> List.of(ClusterClient.convert(json, Schemas.Fill.class)));
     }
 }

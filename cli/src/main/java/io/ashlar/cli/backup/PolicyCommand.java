@@ -1,8 +1,7 @@
 package io.ashlar.cli.backup;
 
-import io.ashlar.api.BackupSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.commands.ClusterCommand;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
@@ -26,7 +25,7 @@ final class PolicyCommand {
     static final String PATH = "/v1/backup-policies";
 
     static String path(String name) {
-        return PATH + "/" + ApiClient.segment(name);
+        return PATH + "/" + ClusterClient.segment(name);
     }
 
     /** The settings of a policy; one that is absent stays as it is. */
@@ -109,10 +108,10 @@ final class PolicyCommand {
             return words == null ? null : words.stream().filter(word -> !word.isEmpty()).toList();
         }
 
-        BackupSchemas.SetBackupPolicy request(
+        Schemas.SetBackupPolicy request(
                 Connection connection, @Nullable List<String> volumes) {
             String offset = at;
-            return new BackupSchemas.SetBackupPolicy(
+            return new Schemas.SetBackupPolicy(
                     repository,
                     withoutEmpty(volumes),
                     every == null ? null : ClusterCommand.seconds(connection, every),
@@ -152,7 +151,7 @@ final class PolicyCommand {
                             description =
                                     "The volumes, separated by commas; all are captured at the same point in time. '' for only those that are selected.")
                     @Nullable List<String> volumes) {
-        BackupSchemas.SetBackupPolicy wanted = settings.request(connection, volumes);
+        Schemas.SetBackupPolicy wanted = settings.request(connection, volumes);
         Optional<Confirmation.Action> loss =
                 confirmation.showsAction() ? loss(connection, name, wanted) : Optional.empty();
         if (confirmation.isDryRun()) {
@@ -172,22 +171,22 @@ final class PolicyCommand {
         } else {
             connection.print(
                     json,
-                    () -> BackupText.policy(Views.of(json, BackupSchemas.BackupPolicy.class)));
+                    () -> BackupText.policy(ClusterClient.convert(json, Schemas.BackupPolicy.class)));
         }
     }
 
     /** What a change of an existing policy gives up. */
     private static Optional<Confirmation.Action> loss(
-            Connection connection, String name, BackupSchemas.SetBackupPolicy wanted) {
+            Connection connection, String name, Schemas.SetBackupPolicy wanted) {
         for (var before :
-                Views.of(connection.client().get(PATH), BackupSchemas.BackupPolicy[].class)) {
+                ClusterClient.convert(connection.client().get(PATH), Schemas.BackupPolicy[].class)) {
             if (before.name().equals(name)) {
                 var after =
-                        Views.of(
+                        ClusterClient.convert(
                                 connection
                                         .client()
                                         .change("PUT", path(name) + "?dryRun=true", wanted),
-                                BackupSchemas.BackupPolicy.class);
+                                Schemas.BackupPolicy.class);
                 List<String> removed = new ArrayList<>(BackupText.volumes(before));
                 removed.removeAll(BackupText.volumes(after));
                 boolean keepsFewer =

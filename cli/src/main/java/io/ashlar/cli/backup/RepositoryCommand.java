@@ -1,9 +1,8 @@
 package io.ashlar.cli.backup;
 
-import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.store.StoreLocation;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
@@ -24,7 +23,7 @@ final class RepositoryCommand {
     private static final String PATH = "/v1/backup-repositories";
 
     static String path(String name) {
-        return PATH + "/" + ApiClient.segment(name);
+        return PATH + "/" + ClusterClient.segment(name);
     }
 
     @Command(
@@ -54,7 +53,7 @@ final class RepositoryCommand {
         String token =
                 new String(location.options().sessionToken().reveal(), StandardCharsets.UTF_8);
         var request =
-                new BackupSchemas.SetBackupRepository(
+                new Schemas.SetBackupRepository(
                         url,
                         location.endpoint(),
                         location.region(),
@@ -75,7 +74,7 @@ final class RepositoryCommand {
         connection.print(
                 json,
                 () -> {
-                    for (BackupSchemas.RepositoryCheck check :
+                    for (Schemas.RepositoryCheck check :
                             checks(connection.client().get(path(name) + "/check"))) {
                         if (check.problem() != null) {
                             connection.warn(
@@ -95,8 +94,8 @@ final class RepositoryCommand {
                 });
     }
 
-    private static List<BackupSchemas.RepositoryCheck> checks(JsonNode json) {
-        return List.of(Views.of(json, BackupSchemas.RepositoryCheck[].class));
+    private static List<Schemas.RepositoryCheck> checks(JsonNode json) {
+        return List.of(ClusterClient.convert(json, Schemas.RepositoryCheck[].class));
     }
 
     @Command(name = "list", description = "List the repositories.")
@@ -106,7 +105,7 @@ final class RepositoryCommand {
                 json,
                 () ->
                         BackupText.repositories(
-                                List.of(Views.of(json, BackupSchemas.BackupRepository[].class))));
+                                List.of(ClusterClient.convert(json, Schemas.BackupRepository[].class))));
     }
 
     @Command(

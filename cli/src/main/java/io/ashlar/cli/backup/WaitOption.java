@@ -1,9 +1,7 @@
 package io.ashlar.cli.backup;
 
-import io.ashlar.api.BackupSchemas;
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HealthSchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.PolledProgress;
@@ -37,13 +35,13 @@ final class WaitOption {
     static void forBackup(Connection connection, String name) {
         JsonNode json =
                 await(connection, name, policy -> policy.isRequested() || isBackingUp(policy));
-        var policy = Views.of(json, BackupSchemas.BackupPolicy.class);
+        var policy = ClusterClient.convert(json, Schemas.BackupPolicy.class);
         connection.print(json, () -> BackupText.last(policy) + "\n");
         if (policy.lostVolumes() != null) {
             connection.warn(
                     "the policy does not back up " + String.join(", ", policy.lostVolumes()));
         }
-        BackupSchemas.LastBackup last = policy.last();
+        Schemas.LastBackup last = policy.last();
         if (last != null && policy.damaged().contains(last.id())) {
             throw CliException.failed(
                     "backup "
@@ -54,13 +52,13 @@ final class WaitOption {
         }
     }
 
-    private static boolean isBackingUp(BackupSchemas.BackupPolicy policy) {
+    private static boolean isBackingUp(Schemas.BackupPolicy policy) {
         return policy.task() != null && !policy.task().kind().equals("VERIFY");
     }
 
     static void forVerification(Connection connection, String name) {
-        JsonNode json = await(connection, name, BackupSchemas.BackupPolicy::isVerifying);
-        List<String> damaged = Views.of(json, BackupSchemas.BackupPolicy.class).damaged();
+        JsonNode json = await(connection, name, Schemas.BackupPolicy::isVerifying);
+        List<String> damaged = ClusterClient.convert(json, Schemas.BackupPolicy.class).damaged();
         connection.print(
                 json,
                 () -> damaged.isEmpty() ? "all backups of policy " + name + " are intact\n" : "");
@@ -73,12 +71,12 @@ final class WaitOption {
     }
 
     private static JsonNode await(
-            Connection connection, String name, Predicate<BackupSchemas.BackupPolicy> isBusy) {
+            Connection connection, String name, Predicate<Schemas.BackupPolicy> isBusy) {
         var bar = new PolledProgress(connection);
         try {
             while (true) {
                 JsonNode json = connection.client().get(PolicyCommand.path(name));
-                var policy = Views.of(json, BackupSchemas.BackupPolicy.class);
+                var policy = ClusterClient.convert(json, Schemas.BackupPolicy.class);
                 if (!isBusy.test(policy)) {
                     return json;
                 }
@@ -86,7 +84,7 @@ final class WaitOption {
                     throw CliException.failed(
                             PrintableText.escape(policy.error()) + ". The cluster keeps retrying");
                 }
-                BackupSchemas.BackupTask task = policy.task();
+                Schemas.BackupTask task = policy.task();
                 if (task != null) {
                     bar.show(task.doneBytes(), task.totalBytes());
                 }
@@ -98,7 +96,7 @@ final class WaitOption {
     }
 
     /** Prints new volumes, after they are filled if that is wanted. */
-    void forFills(Connection connection, JsonNode json, Supplier<List<BackupSchemas.Fill>> fills) {
+    void forFills(Connection connection, JsonNode json, Supplier<List<Schemas.Fill>> fills) {
         json.findValuesAsString("warning").stream()
                 .filter(warning -> !warning.isEmpty())
                 .distinct()
@@ -124,12 +122,12 @@ final class WaitOption {
                                 .collect(Collectors.joining()));
     }
 
-    private static void await(Connection connection, List<BackupSchemas.Fill> fills) {
+    private static void await(Connection connection, List<Schemas.Fill> fills) {
         var bar = new PolledProgress(connection);
-        long total = fills.stream().mapToLong(BackupSchemas.Fill::bytes).sum();
+        long total = fills.stream().mapToLong(Schemas.Fill::bytes).sum();
         long before = 0;
         try {
-            for (BackupSchemas.Fill fill : fills) {
+            for (Schemas.Fill fill : fills) {
                 long checkedNanos = System.nanoTime();
                 for (var job = job(connection, fill);
                         !job.state().equals("DONE");
@@ -152,15 +150,15 @@ final class WaitOption {
         }
     }
 
-    private static ClusterSchemas.Job job(Connection connection, BackupSchemas.Fill fill) {
-        return connection.client().get("/v1/jobs/" + fill.job(), ClusterSchemas.Job.class);
+    private static Schemas.Job job(Connection connection, Schemas.Fill fill) {
+        return connection.client().get("/v1/jobs/" + fill.job(), Schemas.Job.class);
     }
 
     private static void failIfStalled(Connection connection, String volume) {
         for (var condition :
                 connection
                         .client()
-                        .get("/v1/health", HealthSchemas.HealthReport.class)
+                        .get("/v1/health", Schemas.HealthReport.class)
                         .conditions()) {
             if (condition.code().equals("RESTORE_STALLED")
                     && condition.subject().equals("volume/" + volume)) {

@@ -1,12 +1,12 @@
 package io.ashlar.cli.client;
 
+import io.ashlar.api.Response;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.Crc32c;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Reason;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -28,37 +28,37 @@ public final class RetryingClient {
     private static final int STATUS_UNAVAILABLE = 503;
     private static final int STATUS_EMPTY = 204;
 
-    private final ApiClient client;
+    private final ClusterClient client;
     private final List<URI> nodes;
 
     /** The index of the node that replied last. */
     private final AtomicInteger preferred = new AtomicInteger();
 
-    public RetryingClient(ApiClient client) {
+    public RetryingClient(ClusterClient client) {
         this.client = client;
         this.nodes = client.nodes();
     }
 
     public JsonNode get(String path) {
-        return ApiClient.body(send("GET", path, null));
+        return ClusterClient.body(send("GET", path, null));
     }
 
     public <T> T get(String path, Class<T> type) {
-        return Views.of(get(path), type);
+        return ClusterClient.convert(get(path), type);
     }
 
     /** Reads a piece of data and verifies its checksum; empty if it is all zeros. */
     public Optional<Payload> read(String path) {
         for (int attempt = 1; ; attempt++) {
-            HttpResponse<byte[]> response = send("GET", path, null);
-            if (response.statusCode() == STATUS_EMPTY) {
+            Response response = send("GET", path, null);
+            if (response.status() == STATUS_EMPTY) {
                 return Optional.empty();
             }
-            if (response.statusCode() != 200) {
-                ApiClient.body(response); // throws with the node's message
+            if (response.status() != 200) {
+                ClusterClient.body(response); // throws with the node's message
             }
             byte[] data = response.body();
-            String sum = response.headers().firstValue(CHECKSUM).orElse("");
+            String sum = response.header(CHECKSUM);
             if (sum.equals(checksum(data))) {
                 return Optional.of(Payload.of(data));
             }
@@ -80,24 +80,24 @@ public final class RetryingClient {
     /** Writes a piece of data, with its checksum. */
     public void write(String path, Payload data) {
         byte[] body = data.toByteArray();
-        ApiClient.body(send("PUT", path + "&checksum=" + checksum(body), body));
+        ClusterClient.body(send("PUT", path + "&checksum=" + checksum(body), body));
     }
 
     public void put(String path) {
-        ApiClient.body(send("PUT", path, null));
+        ClusterClient.body(send("PUT", path, null));
     }
 
-    private HttpResponse<byte[]> send(String method, String path, byte @Nullable [] body) {
+    private Response send(String method, String path, byte @Nullable [] body) {
         long begun = System.nanoTime();
-        HttpResponse<byte[]> refused = null;
+        Response refused = null;
         for (int attempt = 0; ; attempt++) {
             int seen = preferred.get();
             int chosen = Math.floorMod(seen, nodes.size());
             String problem;
             try {
-                HttpResponse<byte[]> response =
+                Response response =
                         client.exchange(nodes.get(chosen), method, path, body);
-                if (response.statusCode() != STATUS_UNAVAILABLE) {
+                if (response.status() != STATUS_UNAVAILABLE) {
                     return response;
                 }
                 refused = response;
@@ -107,7 +107,7 @@ public final class RetryingClient {
             }
             if (System.nanoTime() - begun > RETRY_TIMEOUT.toNanos()) {
                 if (refused != null) {
-                    ApiClient.body(refused); // throws with the node's message
+                    ClusterClient.body(refused); // throws with the node's message
                 }
                 throw CliException.unreachable(
                         "no node answers, the last was " + problem + "; start one, and --resume");

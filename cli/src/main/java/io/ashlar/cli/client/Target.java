@@ -25,13 +25,13 @@ public final class Target {
     }
 
     /** The node that is configured in this file, with its local admin token. */
-    public static ApiClient local(Path configuration) {
+    public static ClusterClient local(Path configuration) {
         NodeFile node = NodeFile.read(configuration);
-        return new ApiClient(node.api(), node.localCredentials());
+        return new ClusterClient(node.api(), node.localCredentials());
     }
 
     /** With the addresses of {@code --api}, if that is not empty. */
-    public static ApiClient client(String option) {
+    public static ClusterClient client(String option) {
         Optional<String> addresses =
                 option.isEmpty() ? Login.variable("ASHLAR_API") : Optional.of(option);
         Optional<Login> login = Login.ofUser();
@@ -43,7 +43,7 @@ public final class Target {
                 addresses
                         .or(() -> login.map(Login::api))
                         .orElseGet(() -> defaultUrls(node, credentials));
-        return new ApiClient(urls, credentials);
+        return new ClusterClient(urls, credentials);
     }
 
     /** A secure node is the only default: a development cluster must not answer in its place. */
@@ -51,7 +51,7 @@ public final class Target {
         Optional<String> local = node.flatMap(NodeFile::findApi);
         return local.isPresent() && credentials.isPresent()
                 ? local.get()
-                : ApiClient.DEFAULT_URLS + local.map(address -> "," + address).orElse("");
+                : ClusterClient.DEFAULT_URLS + local.map(address -> "," + address).orElse("");
     }
 
     private static Optional<Credentials> overridden(Optional<Credentials> saved) {

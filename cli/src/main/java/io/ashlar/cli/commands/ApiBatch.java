@@ -1,11 +1,11 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Response;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.http.HttpResponse;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -19,10 +19,10 @@ public final class ApiBatch {
     private static final int IN_FLIGHT_MAX = 64;
     private static final JsonMapper MAPPER = JsonMapper.shared();
 
-    private final ApiClient client;
+    private final ClusterClient client;
     private final PrintWriter out;
 
-    public ApiBatch(ApiClient client, PrintWriter out) {
+    public ApiBatch(ClusterClient client, PrintWriter out) {
         this.client = client;
         this.out = out;
     }
@@ -55,18 +55,18 @@ public final class ApiBatch {
         try {
             JsonNode request = MAPPER.readTree(line);
             answer.set("id", request.get("id"));
-            HttpResponse<byte[]> response =
+            Response response =
                     client.once(
                             request.path("method").asString(""),
                             request.path("path").asString(""),
                             request.hasNonNull("body") ? request.get("body") : null);
             isSent = true;
-            if (response.headers().firstValue("Content-Type").orElse("").contains("json")) {
+            if (response.header("Content-Type").contains("json")) {
                 answer.set("body", MAPPER.readTree(response.body()));
             } else if (response.body().length > 0) {
                 answer.put("data", response.body());
             }
-            return answer.put("status", response.statusCode());
+            return answer.put("status", response.status());
         } catch (JacksonException e) {
             return answer.put("error", "not JSON: " + e.getOriginalMessage()).put("sent", isSent);
         } catch (CliException e) {

@@ -1,12 +1,12 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Response;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Connection;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -75,11 +75,11 @@ public final class ApiCommand implements Runnable {
         }
     }
 
-    private void print(HttpResponse<byte[]> response) {
-        boolean isJson = response.headers().firstValue("Content-Type").orElse("").contains("json");
-        if (isJson || response.statusCode() / 100 != 2) {
-            JsonNode json = ApiClient.body(response);
-            connection.print(json, () -> ApiClient.pretty(json) + "\n");
+    private void print(Response response) {
+        boolean isJson = response.header("Content-Type").contains("json");
+        if (isJson || !response.isSuccess()) {
+            JsonNode json = ClusterClient.body(response);
+            connection.print(json, () -> ClusterClient.pretty(json) + "\n");
         } else {
             System.out.writeBytes(response.body()); // metrics, or volume data
         }

@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.setup.InitCommand;
@@ -22,7 +22,7 @@ public final class ClusterCommand {
     @Command(name = "show", description = "Show the settings.")
     void show(@Mixin Connection connection) {
         JsonNode json = connection.client().get("/v1/settings");
-        connection.print(json, () -> text(Views.of(json, ClusterSchemas.Settings.class)));
+        connection.print(json, () -> text(ClusterClient.convert(json, Schemas.Settings.class)));
     }
 
     @Command(name = "set", description = "Change the given settings, with immediate effect.")
@@ -105,7 +105,7 @@ public final class ClusterCommand {
                         .change(
                                 "PATCH",
                                 "/v1/settings",
-                                new ClusterSchemas.Settings(
+                                new Schemas.Settings(
                                         away == null ? null : seconds(connection, away),
                                         moves,
                                         rebalance,
@@ -114,7 +114,7 @@ public final class ClusterCommand {
                                         explicitAlua,
                                         trash == null ? null : seconds(connection, trash),
                                         voters == null ? null : voters(connection, voters)));
-        connection.print(json, () -> text(Views.of(json, ClusterSchemas.Settings.class)));
+        connection.print(json, () -> text(ClusterClient.convert(json, Schemas.Settings.class)));
     }
 
     private static int voters(Connection connection, String text) {
@@ -145,7 +145,7 @@ public final class ClusterCommand {
         }
     }
 
-    private static String text(ClusterSchemas.Settings settings) {
+    private static String text(Schemas.Settings settings) {
         return "away            "
                 + (settings.awaySeconds() == null ? "?" : TimeSpan.format(settings.awaySeconds()))
                 + " until the copies of a silent node are made anew elsewhere\n"

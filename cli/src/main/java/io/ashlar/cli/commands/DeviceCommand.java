@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import java.util.UUID;
@@ -52,7 +52,7 @@ public final class DeviceCommand {
                         .change(
                                 "PUT",
                                 "/v1/nodes/" + node + "/devices/" + device + "/state",
-                                new NodeSchemas.DeviceState(state));
+                                new Schemas.DeviceState(state));
         connection.print(json, () -> "device " + device + " of node " + node + " " + result + "\n");
     }
 
@@ -80,10 +80,10 @@ public final class DeviceCommand {
                         "set aside what is left on device " + device + " of node " + node, false),
                 "POST",
                 "/v1/nodes/" + node + "/devices/" + device + "/replace",
-                new NodeSchemas.ReplaceDevice(force),
+                new Schemas.ReplaceDevice(force),
                 json ->
                         "device "
-                                + Views.of(json, NodeSchemas.DeviceReplaced.class).device()
+                                + ClusterClient.convert(json, Schemas.DeviceReplaced.class).device()
                                 + " takes the place of "
                                 + device
                                 + " on node "

@@ -1,8 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.HealthSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.HealthText;
@@ -46,7 +45,7 @@ public final class HealthCommand implements Callable<Integer> {
         try {
             json = connection.client().get("/v1/health");
             connection.print(
-                    json, () -> HealthText.of(Views.of(json, HealthSchemas.HealthReport.class)));
+                    json, () -> HealthText.of(ClusterClient.convert(json, Schemas.HealthReport.class)));
         } catch (CliException | CredentialException e) {
             throw CliException.unreachable(String.valueOf(e.getMessage()));
         }
@@ -76,9 +75,9 @@ public final class HealthCommand implements Callable<Integer> {
                             description = "How long, for example 2h or 7d; at most 365d.")
                     String time) {
         refuseOptionsBeforeVerb(target);
-        var request = new HealthSchemas.SetMute(subject, ClusterCommand.seconds(target, time));
+        var request = new Schemas.SetMute(subject, ClusterCommand.seconds(target, time));
         JsonNode json = target.client().change("PUT", mutePath(code), request);
-        target.print(json, () -> HealthText.mute(Views.of(json, HealthSchemas.Mute.class)));
+        target.print(json, () -> HealthText.mute(ClusterClient.convert(json, Schemas.Mute.class)));
     }
 
     @Command(name = "unmute", description = "End a mute early.")
@@ -91,13 +90,13 @@ public final class HealthCommand implements Callable<Integer> {
                             description = "The subject that the mute names, if it names one.")
                     @Nullable String subject) {
         refuseOptionsBeforeVerb(target);
-        String query = subject == null ? "" : "?subject=" + ApiClient.segment(subject);
+        String query = subject == null ? "" : "?subject=" + ClusterClient.segment(subject);
         JsonNode json = target.client().change("DELETE", mutePath(code) + query, null);
         target.print(json, () -> code + " is unmuted\n");
     }
 
     private static String mutePath(String code) {
-        return "/v1/health/mutes/" + ApiClient.segment(code);
+        return "/v1/health/mutes/" + ClusterClient.segment(code);
     }
 
     /**

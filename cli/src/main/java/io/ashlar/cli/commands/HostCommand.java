@@ -1,8 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.HostSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.common.SecretFile;
@@ -74,7 +73,7 @@ public final class HostCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
         JsonNode json =
-                connection.client().change("POST", "/v1/hosts", new HostSchemas.CreateHost(host));
+                connection.client().change("POST", "/v1/hosts", new Schemas.CreateHost(host));
         if (!host.strip().matches("(?i)([in]qn|eui|naa)\\..*")) {
             connection.warn(
                     "'"
@@ -88,15 +87,15 @@ public final class HostCommand {
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get("/v1/hosts");
         connection.print(
-                json, () -> StatusText.hosts(List.of(Views.of(json, HostSchemas.Host[].class))));
+                json, () -> StatusText.hosts(List.of(ClusterClient.convert(json, Schemas.Host[].class))));
     }
 
     @Command(name = "show", description = "Show one host and its mappings.")
     void show(
             @Mixin Connection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
-        JsonNode json = connection.client().get(PATH + ApiClient.segment(host));
-        connection.print(json, () -> StatusText.host(Views.of(json, HostSchemas.Host.class)));
+        JsonNode json = connection.client().get(PATH + ClusterClient.segment(host));
+        connection.print(json, () -> StatusText.host(ClusterClient.convert(json, Schemas.Host.class)));
     }
 
     @Command(
@@ -104,7 +103,7 @@ public final class HostCommand {
             description = "List the iSCSI sessions and NVMe controllers that hosts have now.")
     void paths(@Mixin Connection connection) {
         JsonNode json = connection.client().get("/v1/paths");
-        HostSchemas.HostPaths all = Views.of(json, HostSchemas.HostPaths.class);
+        Schemas.HostPaths all = ClusterClient.convert(json, Schemas.HostPaths.class);
         all.silent()
                 .forEach(node ->
                         connection.warn(
@@ -153,7 +152,7 @@ public final class HostCommand {
         if ("-".equals(secretFile) && "-".equals(mutualSecretFile)) {
             throw connection.usage("standard input can hold one secret only; use a file");
         }
-        String path = PATH + ApiClient.segment(host) + "/chap" + force.query();
+        String path = PATH + ClusterClient.segment(host) + "/chap" + force.query();
         JsonNode json =
                 secretFile == null
                         ? connection.client().change("DELETE", path, null)
@@ -162,7 +161,7 @@ public final class HostCommand {
                                 .change(
                                         "PUT",
                                         path,
-                                        new HostSchemas.HostChap(
+                                        new Schemas.HostChap(
                                                 SecretFile.read(secretFile),
                                                 mutualSecretFile == null
                                                         ? null
@@ -214,7 +213,7 @@ public final class HostCommand {
                         connection,
                         host,
                         "/dhchap" + force.query(),
-                        key == null ? null : new HostSchemas.HostDhchap(key, controllerKey));
+                        key == null ? null : new Schemas.HostDhchap(key, controllerKey));
         String text =
                 "host "
                         + host
@@ -247,7 +246,7 @@ public final class HostCommand {
                         connection,
                         host,
                         "/tls" + force.query(),
-                        key == null ? null : new HostSchemas.HostTls(key));
+                        key == null ? null : new Schemas.HostTls(key));
         String text =
                 "host " + host + (key == null ? " has no TLS key\n" : " must connect with TLS\n");
         printKeys(connection, json, text, source.generates ? key : null, null);
@@ -256,7 +255,7 @@ public final class HostCommand {
     /** Sets a key, or removes it if there is no body. */
     private static JsonNode changeKey(
             Connection connection, String host, String route, @Nullable Object body) {
-        String path = PATH + ApiClient.segment(host) + route;
+        String path = PATH + ClusterClient.segment(host) + route;
         JsonNode json = connection.client().change(body == null ? "DELETE" : "PUT", path, body);
         warnOfLockout(connection, json);
         return json;
@@ -301,9 +300,9 @@ public final class HostCommand {
                         .change(
                                 remove ? "DELETE" : "PUT",
                                 PATH
-                                        + ApiClient.segment(host)
+                                        + ClusterClient.segment(host)
                                         + "/nqns/"
-                                        + ApiClient.segment(nqn)
+                                        + ClusterClient.segment(nqn)
                                         + (remove ? "" : force.query()),
                                 null);
         warnOfLockout(connection, json);
@@ -349,7 +348,7 @@ public final class HostCommand {
                 connection,
                 new Confirmation.Action("take all volumes away from host " + host, false),
                 "PUT",
-                PATH + ApiClient.segment(host) + "/fence",
+                PATH + ClusterClient.segment(host) + "/fence",
                 null,
                 _ -> "host " + host + " is fenced\n");
     }
@@ -361,7 +360,7 @@ public final class HostCommand {
         JsonNode json =
                 connection
                         .client()
-                        .change("DELETE", PATH + ApiClient.segment(host) + "/fence", null);
+                        .change("DELETE", PATH + ClusterClient.segment(host) + "/fence", null);
         connection.print(json, () -> "host " + host + " is not fenced\n");
     }
 
@@ -374,7 +373,7 @@ public final class HostCommand {
                 connection,
                 new Confirmation.Action("delete host " + host + " and its secrets", false),
                 "DELETE",
-                PATH + ApiClient.segment(host),
+                PATH + ClusterClient.segment(host),
                 null,
                 _ -> "host " + host + " deleted\n");
     }

@@ -1,8 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.HostSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.HostGroupText;
@@ -30,7 +29,7 @@ public final class HostGroupCommand {
         JsonNode json =
                 connection
                         .client()
-                        .change("POST", "/v1/host-groups", new HostSchemas.CreateHostGroup(group));
+                        .change("POST", "/v1/host-groups", new Schemas.CreateHostGroup(group));
         connection.print(json, () -> "host group " + group + " created\n");
     }
 
@@ -39,16 +38,16 @@ public final class HostGroupCommand {
         JsonNode json = connection.client().get("/v1/host-groups");
         connection.print(
                 json,
-                () -> HostGroupText.groups(List.of(Views.of(json, HostSchemas.HostGroup[].class))));
+                () -> HostGroupText.groups(List.of(ClusterClient.convert(json, Schemas.HostGroup[].class))));
     }
 
     @Command(name = "show", description = "Show a group's hosts and mappings.")
     void show(
             @Mixin Connection connection,
             @Parameters(paramLabel = "GROUP", description = "Its name.") String group) {
-        JsonNode json = connection.client().get(PATH + ApiClient.segment(group));
+        JsonNode json = connection.client().get(PATH + ClusterClient.segment(group));
         connection.print(
-                json, () -> HostGroupText.group(Views.of(json, HostSchemas.HostGroup.class)));
+                json, () -> HostGroupText.group(ClusterClient.convert(json, Schemas.HostGroup.class)));
     }
 
     @Command(
@@ -93,12 +92,12 @@ public final class HostGroupCommand {
                 connection,
                 new Confirmation.Action("forget host group " + group, false),
                 "DELETE",
-                PATH + ApiClient.segment(group),
+                PATH + ClusterClient.segment(group),
                 null,
                 _ -> "host group " + group + " deleted\n");
     }
 
     private static String member(String group, String host) {
-        return PATH + ApiClient.segment(group) + "/hosts/" + ApiClient.segment(host);
+        return PATH + ClusterClient.segment(group) + "/hosts/" + ClusterClient.segment(host);
     }
 }

@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.Table;
 import java.util.List;
@@ -23,11 +23,11 @@ public final class JobCommand {
             @Option(names = "--all", description = "Include jobs that have ended.") boolean all) {
         JsonNode json = connection.client().get("/v1/jobs");
         connection.print(
-                json, () -> list(List.of(Views.of(json, ClusterSchemas.Job[].class)), all));
+                json, () -> list(List.of(ClusterClient.convert(json, Schemas.Job[].class)), all));
     }
 
-    private static String list(List<ClusterSchemas.Job> jobs, boolean all) {
-        List<ClusterSchemas.Job> shown =
+    private static String list(List<Schemas.Job> jobs, boolean all) {
+        List<Schemas.Job> shown =
                 jobs.stream().filter(job -> all || job.ended() == null).toList();
         int ended = jobs.size() - shown.size();
         return (shown.isEmpty() ? "no job is open\n" : table(shown))
@@ -39,7 +39,7 @@ public final class JobCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
         JsonNode json = connection.client().get("/v1/jobs/" + job);
-        connection.print(json, () -> one(Views.of(json, ClusterSchemas.Job.class)));
+        connection.print(json, () -> one(ClusterClient.convert(json, Schemas.Job.class)));
     }
 
     @Command(name = "pause", description = "Pause a job; copies in progress complete.")
@@ -70,16 +70,16 @@ public final class JobCommand {
 
     private static void change(Connection connection, long job, String change) {
         JsonNode json = connection.client().change("POST", "/v1/jobs/" + job + "/" + change, null);
-        connection.print(json, () -> one(Views.of(json, ClusterSchemas.Job.class)));
+        connection.print(json, () -> one(ClusterClient.convert(json, Schemas.Job.class)));
     }
 
     /** Starts a job, and prints it. */
-    public static void start(Connection connection, ClusterSchemas.StartJob request) {
+    public static void start(Connection connection, Schemas.StartJob request) {
         JsonNode json = connection.client().change("POST", "/v1/jobs", request);
         connection.print(
                 json,
                 () -> {
-                    ClusterSchemas.Job job = Views.of(json, ClusterSchemas.Job.class);
+                    Schemas.Job job = ClusterClient.convert(json, Schemas.Job.class);
                     return "job "
                             + job.id()
                             + " started: "
@@ -90,7 +90,7 @@ public final class JobCommand {
                 });
     }
 
-    private static String what(ClusterSchemas.Job job) {
+    private static String what(Schemas.Job job) {
         String kind = job.kind().toLowerCase(Locale.ROOT);
         if (job.node() != null) {
             return kind + " of node " + job.node();
@@ -108,7 +108,7 @@ public final class JobCommand {
     }
 
     /** One line about a job, for the cluster's status. */
-    public static String line(ClusterSchemas.Job job) {
+    public static String line(Schemas.Job job) {
         return job.id()
                 + ": "
                 + what(job)
@@ -120,7 +120,7 @@ public final class JobCommand {
                 + "\n";
     }
 
-    private static String progress(ClusterSchemas.Job job) {
+    private static String progress(Schemas.Job job) {
         return job.done() + " of " + job.total() + " " + job.unit();
     }
 
@@ -128,9 +128,9 @@ public final class JobCommand {
         return Objects.requireNonNullElse(text, other);
     }
 
-    static String table(List<ClusterSchemas.Job> jobs) {
+    static String table(List<Schemas.Job> jobs) {
         Table table = new Table("JOB", "WHAT", "STATE", "PROGRESS", "STARTED", "ENDED", "NOTE");
-        for (ClusterSchemas.Job job : jobs) {
+        for (Schemas.Job job : jobs) {
             table.row(
                     job.id(),
                     what(job),
@@ -143,7 +143,7 @@ public final class JobCommand {
         return table.render();
     }
 
-    private static String one(ClusterSchemas.Job job) {
+    private static String one(Schemas.Job job) {
         StringBuilder text = new StringBuilder();
         text.append("job       ").append(job.id()).append('\n');
         text.append("what      ").append(what(job)).append('\n');

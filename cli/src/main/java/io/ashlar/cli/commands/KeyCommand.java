@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.setup.FileOwners;
@@ -78,12 +78,12 @@ public final class KeyCommand {
             })
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get(PATH);
-        connection.print(json, () -> keys(List.of(Views.of(json, ClusterSchemas.Key[].class))));
+        connection.print(json, () -> keys(List.of(ClusterClient.convert(json, Schemas.Key[].class))));
     }
 
-    private static String keys(List<ClusterSchemas.Key> keys) {
+    private static String keys(List<Schemas.Key> keys) {
         Table table = new Table("KEY", "NODES", "VOLUMES", "HOSTS", "REPOSITORIES", "PEERS");
-        for (ClusterSchemas.Key key : keys) {
+        for (Schemas.Key key : keys) {
             table.row(
                     key.id(),
                     key.nodes().stream().map(String::valueOf).collect(Collectors.joining(", ")),
@@ -110,7 +110,7 @@ public final class KeyCommand {
         connection.print(
                 json,
                 () -> {
-                    var done = Views.of(json, ClusterSchemas.KeysRotated.class);
+                    var done = ClusterClient.convert(json, Schemas.KeysRotated.class);
                     return "everything is encrypted with key "
                             + done.key()
                             + "; re-encrypted "

@@ -1,6 +1,6 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Connection;
 import java.util.List;
 import java.util.SortedMap;
@@ -50,7 +50,7 @@ final class LabelOptions {
     static String filter(@Nullable List<String> labels) {
         return labels == null || labels.isEmpty()
                 ? ""
-                : "label=" + ApiClient.segment(String.join(",", labels));
+                : "label=" + ClusterClient.segment(String.join(",", labels));
     }
 
     /** Joins the parameters that are not empty. */

@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Credentials;
 import io.ashlar.cli.client.Login;
 import io.ashlar.cli.client.Target;
@@ -64,11 +64,11 @@ public final class LoginCommand implements Runnable {
     public void run() {
         ClusterTrust trust = trust();
         String token = token();
-        ApiClient client = new ApiClient(address, Optional.of(new Credentials(trust, token)));
+        ClusterClient client = new ClusterClient(address, Optional.of(new Credentials(trust, token)));
         if (client.nodes().stream().anyMatch(node -> node.getScheme().equals("http"))) {
             throw CliException.usage("a login needs HTTPS; leave http:// out");
         }
-        NodeSchemas.Node[] nodes = client.get("/v1/nodes", NodeSchemas.Node[].class);
+        Schemas.Node[] nodes = client.get("/v1/nodes", Schemas.Node[].class);
         String urls =
                 Stream.concat(
                                 client.nodes().stream().map(URI::toString),

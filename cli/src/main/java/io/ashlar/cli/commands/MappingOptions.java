@@ -1,6 +1,6 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.HostSchemas;
+import io.ashlar.api.Schemas;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,7 +24,7 @@ final class MappingOptions {
                     "Skip the last 128 LUNs that the hosts have lost, for which they may have stale devices.")
     private @Nullable Boolean avoidLunReuse;
 
-    HostSchemas.MapVolume request(@Nullable Integer lun) {
-        return new HostSchemas.MapVolume(lun, readOnly, exclusive, avoidLunReuse);
+    Schemas.MapVolume request(@Nullable Integer lun) {
+        return new Schemas.MapVolume(lun, readOnly, exclusive, avoidLunReuse);
     }
 }

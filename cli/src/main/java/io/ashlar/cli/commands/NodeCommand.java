@@ -1,9 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.AccessSchemas;
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
@@ -46,7 +44,7 @@ public final class NodeCommand {
                             paramLabel = "TIME",
                             description = "Its lifetime, up to 7d; default: 1h.")
                     @Nullable String expires) {
-        var wanted = new AccessSchemas.CreateJoinToken(TokenCommand.seconds(connection, expires));
+        var wanted = new Schemas.CreateJoinToken(TokenCommand.seconds(connection, expires));
         JsonNode json = connection.client().change("POST", TokenCommand.JOIN_PATH, wanted);
         connection.print(json, () -> json.path("secret").asString() + "\n");
     }
@@ -55,7 +53,7 @@ public final class NodeCommand {
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get("/v1/nodes");
         connection.print(
-                json, () -> StatusText.nodes(List.of(Views.of(json, NodeSchemas.Node[].class))));
+                json, () -> StatusText.nodes(List.of(ClusterClient.convert(json, Schemas.Node[].class))));
     }
 
     @Command(name = "show", description = "Show one node.")
@@ -63,7 +61,7 @@ public final class NodeCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
         JsonNode json = connection.client().get("/v1/nodes/" + node);
-        connection.print(json, () -> StatusText.node(Views.of(json, NodeSchemas.Node.class)));
+        connection.print(json, () -> StatusText.node(ClusterClient.convert(json, Schemas.Node.class)));
     }
 
     @Command(
@@ -79,11 +77,11 @@ public final class NodeCommand {
                     List<Integer> nodes) {
         String ids = nodes.stream().map(String::valueOf).collect(Collectors.joining(","));
         JsonNode json = connection.client().get("/v1/ok-to-stop?nodes=" + ids);
-        connection.print(json, () -> verdict(Views.of(json, NodeSchemas.StopCheck.class)));
+        connection.print(json, () -> verdict(ClusterClient.convert(json, Schemas.StopCheck.class)));
         return json.path("ok").asBoolean(false) ? CliException.EXIT_OK : CliException.EXIT_FAILED;
     }
 
-    private static String verdict(NodeSchemas.StopCheck check) {
+    private static String verdict(Schemas.StopCheck check) {
         StringBuilder text =
                 new StringBuilder(check.nodes().size() == 1 ? "node " : "nodes ")
                         .append(
@@ -91,7 +89,7 @@ public final class NodeCommand {
                                         .map(String::valueOf)
                                         .collect(Collectors.joining(", ")))
                         .append(check.ok() ? " can be stopped\n" : " must not be stopped now:\n");
-        for (NodeSchemas.StopObstacle reason : check.reasons()) {
+        for (Schemas.StopObstacle reason : check.reasons()) {
             text.append("  %s; %s\n".formatted(reason.message(), reason.remedy()));
         }
         return text.toString();
@@ -143,7 +141,7 @@ public final class NodeCommand {
                         .change(
                                 "POST",
                                 "/v1/nodes/" + node + "/replace",
-                                new NodeSchemas.ReplaceNode(successor));
+                                new Schemas.ReplaceNode(successor));
         connection.print(
                 json,
                 () ->
@@ -152,7 +150,7 @@ public final class NodeCommand {
                                 + " drains, and node "
                                 + successor
                                 + " takes its place\n"
-                                + StatusText.left(Views.of(json, NodeSchemas.Node.class)));
+                                + StatusText.left(ClusterClient.convert(json, Schemas.Node.class)));
     }
 
     @Command(
@@ -189,10 +187,10 @@ public final class NodeCommand {
                         .change(
                                 "PUT",
                                 "/v1/nodes/" + node + "/settings",
-                                new NodeSchemas.NodeSettings(
+                                new Schemas.NodeSettings(
                                         weight == null ? null : weight(connection, weight),
                                         failureDomain));
-        connection.print(json, () -> StatusText.node(Views.of(json, NodeSchemas.Node.class)));
+        connection.print(json, () -> StatusText.node(ClusterClient.convert(json, Schemas.Node.class)));
     }
 
     private static int weight(Connection connection, String text) {
@@ -220,7 +218,7 @@ public final class NodeCommand {
                         .change(
                                 "PUT",
                                 "/v1/nodes/" + node + "/state",
-                                new NodeSchemas.NodeState(state));
+                                new Schemas.NodeState(state));
         connection.print(
                 json,
                 () ->
@@ -229,7 +227,7 @@ public final class NodeCommand {
                                 + " "
                                 + said
                                 + "\n"
-                                + StatusText.left(Views.of(json, NodeSchemas.Node.class)));
+                                + StatusText.left(ClusterClient.convert(json, Schemas.Node.class)));
     }
 
     @Command(
@@ -242,7 +240,7 @@ public final class NodeCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
         JobCommand.start(
-                connection, new ClusterSchemas.StartJob("REBUILD", node, null, null, null));
+                connection, new Schemas.StartJob("REBUILD", node, null, null, null));
     }
 
     @Command(name = "remove", description = "Remove an empty, stopped node from the cluster.")

@@ -1,8 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.VolumeSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
@@ -50,7 +49,7 @@ public final class PoolCommand {
                     @Nullable Integer groups,
             @Option(names = "--compression", paramLabel = "lz4|none", description = COMPRESSION)
                     @Nullable String compression) {
-        var request = new VolumeSchemas.CreatePool(name, groups, replicas, inSyncMin, compression);
+        var request = new Schemas.CreatePool(name, groups, replicas, inSyncMin, compression);
         JsonNode made = connection.client().change("POST", PATH, request);
         connection.print(made, () -> "pool " + name + " created\n");
     }
@@ -77,16 +76,16 @@ public final class PoolCommand {
                             description =
                                     "Split into this many placement groups, a power of two. This cannot be undone, and happens automatically as the cluster grows.")
                     @Nullable Integer groups) {
-        var settings = new VolumeSchemas.PoolSettings(compression, groups, replicas, inSyncMin);
-        if (settings.equals(new VolumeSchemas.PoolSettings(null, null, null, null))) {
+        var settings = new Schemas.PoolSettings(compression, groups, replicas, inSyncMin);
+        if (settings.equals(new Schemas.PoolSettings(null, null, null, null))) {
             throw CliException.usage(
                     "nothing to change; give --compression, --replicas, --in-sync-min or --groups");
         }
-        String path = PATH + "/" + ApiClient.segment(name);
+        String path = PATH + "/" + ClusterClient.segment(name);
         int present = replicas == null ? 0 : connection.client().get(path).path("replicas").asInt();
         boolean deletes = replicas != null && replicas < present;
         Function<JsonNode, String> text =
-                json -> StatusText.pools(List.of(Views.of(json, VolumeSchemas.Pool.class)));
+                json -> StatusText.pools(List.of(ClusterClient.convert(json, Schemas.Pool.class)));
         if (deletes || confirmation.isDryRun()) {
             String what =
                     deletes
@@ -125,7 +124,7 @@ public final class PoolCommand {
                 connection,
                 new Confirmation.Action("delete pool " + name, true),
                 "DELETE",
-                PATH + "/" + ApiClient.segment(name),
+                PATH + "/" + ClusterClient.segment(name),
                 null,
                 _ -> "pool " + name + " deleted\n");
     }
@@ -141,22 +140,22 @@ public final class PoolCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The pool.") String name,
             @Mixin QosOptions limits) {
-        limits.change(connection, PATH + "/" + ApiClient.segment(name), "pool " + name);
+        limits.change(connection, PATH + "/" + ClusterClient.segment(name), "pool " + name);
     }
 
     @Command(name = "list", description = "List the pools.")
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get(PATH);
         connection.print(
-                json, () -> StatusText.pools(List.of(Views.of(json, VolumeSchemas.Pool[].class))));
+                json, () -> StatusText.pools(List.of(ClusterClient.convert(json, Schemas.Pool[].class))));
     }
 
     @Command(name = "show", description = "Show one pool.")
     void show(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "Its name.") String name) {
-        JsonNode json = connection.client().get(PATH + "/" + ApiClient.segment(name));
+        JsonNode json = connection.client().get(PATH + "/" + ClusterClient.segment(name));
         connection.print(
-                json, () -> StatusText.pools(List.of(Views.of(json, VolumeSchemas.Pool.class))));
+                json, () -> StatusText.pools(List.of(ClusterClient.convert(json, Schemas.Pool.class))));
     }
 }

@@ -1,8 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.ProjectSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.Table;
@@ -59,8 +58,8 @@ public final class ProjectCommand {
         }
 
         /** Takes the quotas that have no option from {@code present}, their JSON. */
-        ProjectSchemas.Quotas over(JsonNode present, Connection connection) {
-            return new ProjectSchemas.Quotas(
+        Schemas.Quotas over(JsonNode present, Connection connection) {
+            return new Schemas.Quotas(
                     quota(capacity, present.path("bytes"), ByteSize::parse, connection),
                     quota(volumes, present.path("volumes"), Long::parseLong, connection),
                     quota(snapshots, present.path("snapshots"), Long::parseLong, connection),
@@ -94,7 +93,7 @@ public final class ProjectCommand {
             @Parameters(paramLabel = "PROJECT", description = "Its name.") String project,
             @Mixin QuotaOptions quotas) {
         var request =
-                new ProjectSchemas.CreateProject(
+                new Schemas.CreateProject(
                         project, quotas.over(MissingNode.getInstance(), connection));
         connection.print(
                 connection.client().change("POST", PATH, request),
@@ -104,7 +103,7 @@ public final class ProjectCommand {
     @Command(name = "list", description = "List the projects with their usage and quotas.")
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get(PATH);
-        connection.print(json, () -> table(Views.of(json, ProjectSchemas.Project[].class)));
+        connection.print(json, () -> table(ClusterClient.convert(json, Schemas.Project[].class)));
     }
 
     @Command(name = "show", description = "Show a project's usage and quotas.")
@@ -125,7 +124,7 @@ public final class ProjectCommand {
         if (quotas.isEmpty()) {
             throw connection.usage("give --capacity, --volumes, --snapshots or --hosts");
         }
-        ApiClient client = connection.client();
+        ClusterClient client = connection.client();
         JsonNode present = client.get(path(project)).path("quotas");
         print(
                 connection,
@@ -171,18 +170,18 @@ public final class ProjectCommand {
     }
 
     private static String path(String project) {
-        return PATH + "/" + ApiClient.segment(project);
+        return PATH + "/" + ClusterClient.segment(project);
     }
 
     private static String member(String project, String host) {
-        return path(project) + "/hosts/" + ApiClient.segment(host);
+        return path(project) + "/hosts/" + ClusterClient.segment(host);
     }
 
     private static void print(Connection connection, JsonNode project) {
-        connection.print(project, () -> table(Views.of(project, ProjectSchemas.Project.class)));
+        connection.print(project, () -> table(ClusterClient.convert(project, Schemas.Project.class)));
     }
 
-    private static String table(ProjectSchemas.Project... projects) {
+    private static String table(Schemas.Project... projects) {
         Table table = new Table("PROJECT", "CAPACITY", "VOLUMES", "SNAPSHOTS", "HOSTS", "IN TRASH");
         for (var project : projects) {
             var used = project.used();

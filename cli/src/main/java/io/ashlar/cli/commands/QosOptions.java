@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.VolumeSchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.common.ByteSize;
 import java.util.ArrayList;
@@ -49,8 +49,8 @@ public final class QosOptions {
             connection.print(json, () -> name + " has no limits\n");
             return;
         }
-        VolumeSchemas.Qos wanted =
-                new VolumeSchemas.Qos(
+        Schemas.Qos wanted =
+                new Schemas.Qos(
                         iops,
                         ClusterCommand.bytes(connection, bandwidth),
                         burst == null ? null : ClusterCommand.seconds(connection, burst));
@@ -60,11 +60,11 @@ public final class QosOptions {
                 () ->
                         name
                                 + " is limited to "
-                                + text(Views.of(json, VolumeSchemas.Qos.class))
+                                + text(ClusterClient.convert(json, Schemas.Qos.class))
                                 + "\n");
     }
 
-    public static String text(VolumeSchemas.@Nullable Qos limits) {
+    public static String text(Schemas.@Nullable Qos limits) {
         if (limits == null) {
             return "none";
         }

@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.RecoverySchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
@@ -47,7 +47,7 @@ public final class RecoveryCommand {
             throw CliException.failed(
                     file + " cannot be written (" + Reason.of(e) + "); name another file");
         }
-        var backup = Views.of(json, RecoverySchemas.Backup.class);
+        var backup = ClusterClient.convert(json, Schemas.Backup.class);
         if (!backup.current()) {
             connection.warn("the node has no contact with a leader, so this state may be old");
         }
@@ -82,7 +82,7 @@ public final class RecoveryCommand {
                         .change(
                                 "POST",
                                 PATH + "/release",
-                                new RecoverySchemas.ReleaseVolumes(volumes, all));
+                                new Schemas.ReleaseVolumes(volumes, all));
         connection.print(json, () -> text(json));
     }
 
@@ -104,7 +104,7 @@ public final class RecoveryCommand {
     }
 
     private static String text(JsonNode json) {
-        var status = Views.of(json, RecoverySchemas.RecoveryStatus.class);
+        var status = ClusterClient.convert(json, Schemas.RecoveryStatus.class);
         if (status.recovered() == null) {
             return "the cluster has never been recovered\n";
         }
@@ -112,7 +112,7 @@ public final class RecoveryCommand {
                 new StringBuilder(
                         "recovered %s, from the state of %s\n"
                                 .formatted(status.recovered(), status.stateSaved()));
-        for (RecoverySchemas.HeldVolume held : status.held()) {
+        for (Schemas.HeldVolume held : status.held()) {
             text.append("volume ").append(held.volume()).append(" is held:\n");
             held.reasons()
                     .forEach(reason -> text.append("  - ").append(reason.message()).append('\n'));

@@ -1,8 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import java.time.Instant;
@@ -74,10 +73,10 @@ final class RewindCommand implements Callable<Integer> {
                                 + ", even if hosts are using it",
                         true),
                 "POST",
-                "/v1/volumes/" + ApiClient.segment(name) + "/rewind",
-                new SnapshotSchemas.Rewind(time.toString()),
+                "/v1/volumes/" + ClusterClient.segment(name) + "/rewind",
+                new Schemas.Rewind(time.toString()),
                 json -> {
-                    SnapshotSchemas.Rewound done = Views.of(json, SnapshotSchemas.Rewound.class);
+                    Schemas.Rewound done = ClusterClient.convert(json, Schemas.Rewound.class);
                     return "volume "
                             + name
                             + " shows "

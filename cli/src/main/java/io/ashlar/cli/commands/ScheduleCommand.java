@@ -1,8 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.common.TimeSpan;
@@ -67,9 +66,9 @@ final class ScheduleCommand {
                             required = true,
                             description = "How many of its snapshots each volume keeps.")
                     int keep) {
-        String path = PATH + "/" + ApiClient.segment(name);
-        SnapshotSchemas.SetSchedule wanted =
-                new SnapshotSchemas.SetSchedule(
+        String path = PATH + "/" + ClusterClient.segment(name);
+        Schemas.SetSchedule wanted =
+                new Schemas.SetSchedule(
                         volumes,
                         ClusterCommand.seconds(connection, every),
                         at == null
@@ -108,15 +107,15 @@ final class ScheduleCommand {
                 Connection connection,
                 String name,
                 String path,
-                SnapshotSchemas.SetSchedule wanted) {
+                Schemas.SetSchedule wanted) {
             JsonNode all = connection.client().get(PATH);
-            for (SnapshotSchemas.Schedule before :
-                    Views.of(all, SnapshotSchemas.Schedule[].class)) {
+            for (Schemas.Schedule before :
+                    ClusterClient.convert(all, Schemas.Schedule[].class)) {
                 if (before.name().equals(name)) {
                     JsonNode tried =
                             connection.client().change("PUT", path + "?dryRun=true", wanted);
-                    SnapshotSchemas.Schedule after =
-                            Views.of(tried, SnapshotSchemas.Schedule.class);
+                    Schemas.Schedule after =
+                            ClusterClient.convert(tried, Schemas.Schedule.class);
                     List<String> left = new ArrayList<>(before.volumes());
                     left.removeAll(after.volumes());
                     return new Losses(left, Math.max(0, surplus(after) - surplus(before)));
@@ -125,7 +124,7 @@ final class ScheduleCommand {
             return NONE;
         }
 
-        private static int surplus(SnapshotSchemas.Schedule schedule) {
+        private static int surplus(Schemas.Schedule schedule) {
             return schedule.surplus() == null ? 0 : schedule.surplus();
         }
 
@@ -146,7 +145,7 @@ final class ScheduleCommand {
         return "schedule "
                 + name
                 + " takes its next snapshot at "
-                + Views.of(json, SnapshotSchemas.Schedule.class).next()
+                + ClusterClient.convert(json, Schemas.Schedule.class).next()
                 + "\n";
     }
 
@@ -157,7 +156,7 @@ final class ScheduleCommand {
                 json,
                 () ->
                         VolumeText.schedules(
-                                List.of(Views.of(json, SnapshotSchemas.Schedule[].class))));
+                                List.of(ClusterClient.convert(json, Schemas.Schedule[].class))));
     }
 
     @Command(name = "delete", description = "Delete a schedule; its snapshots are kept.")
@@ -169,7 +168,7 @@ final class ScheduleCommand {
                 connection,
                 new Confirmation.Action("delete schedule " + name, false),
                 "DELETE",
-                PATH + "/" + ApiClient.segment(name),
+                PATH + "/" + ClusterClient.segment(name),
                 null,
                 _ -> "schedule " + name + " deleted; its snapshots stay\n");
     }

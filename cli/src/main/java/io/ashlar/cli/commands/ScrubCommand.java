@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
@@ -35,7 +35,7 @@ public final class ScrubCommand {
             @Option(names = "--deep", description = "Read and verify every block of every replica.")
                     boolean deep) {
         @Nullable String name = volume.equals("all") ? null : volume;
-        JobCommand.start(connection, new ClusterSchemas.StartJob("SCRUB", null, name, deep, null));
+        JobCommand.start(connection, new Schemas.StartJob("SCRUB", null, name, deep, null));
     }
 
     @Command(
@@ -51,13 +51,13 @@ public final class ScrubCommand {
         connection.print(
                 json,
                 () -> {
-                    ClusterSchemas.ScrubState state =
-                            Views.of(json, ClusterSchemas.ScrubState.class);
+                    Schemas.ScrubState state =
+                            ClusterClient.convert(json, Schemas.ScrubState.class);
                     return groups ? text(state) + "\n" + groups(state) : text(state);
                 });
     }
 
-    private static String groups(ClusterSchemas.ScrubState state) {
+    private static String groups(Schemas.ScrubState state) {
         Table table = new Table("GROUP", "PRIMARY", "LIGHT", "DEEP");
         state.nodes()
                 .forEach((node, scrub) -> {
@@ -74,8 +74,8 @@ public final class ScrubCommand {
         return table.render();
     }
 
-    private static String text(ClusterSchemas.ScrubState state) {
-        int led = state.nodes().values().stream().mapToInt(ClusterSchemas.NodeScrub::groups).sum();
+    private static String text(Schemas.ScrubState state) {
+        int led = state.nodes().values().stream().mapToInt(Schemas.NodeScrub::groups).sum();
         int left = state.nodes().values().stream().mapToInt(n -> n.running() + n.waiting()).sum();
         StringBuilder text = new StringBuilder();
         text.append("scrub     ");
@@ -105,8 +105,8 @@ public final class ScrubCommand {
                         "REPAIRED",
                         "INCONSISTENT",
                         "LOST");
-        for (Map.Entry<Integer, ClusterSchemas.NodeScrub> entry : state.nodes().entrySet()) {
-            ClusterSchemas.NodeScrub node = entry.getValue();
+        for (Map.Entry<Integer, Schemas.NodeScrub> entry : state.nodes().entrySet()) {
+            Schemas.NodeScrub node = entry.getValue();
             table.row(
                     entry.getKey(),
                     node.groups(),
@@ -132,7 +132,7 @@ public final class ScrubCommand {
                                             .append(" ended early: ")
                                             .append(problem)
                                             .append('\n'));
-                    for (ClusterSchemas.Lost lost : node.unrecoverable()) {
+                    for (Schemas.Lost lost : node.unrecoverable()) {
                         text.append("no replica is intact: ")
                                 .append(lost.bytes())
                                 .append(" bytes at ")

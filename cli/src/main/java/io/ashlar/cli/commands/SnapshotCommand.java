@@ -1,10 +1,8 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.RetryingClient;
-import io.ashlar.cli.client.Views;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.common.SnapshotName;
@@ -60,7 +58,7 @@ public final class SnapshotCommand {
                         .change(
                                 "POST",
                                 PATH,
-                                new SnapshotSchemas.CreateSnapshot(
+                                new Schemas.CreateSnapshot(
                                         volumes,
                                         name,
                                         labels.labels(connection),
@@ -90,7 +88,7 @@ public final class SnapshotCommand {
                     @Nullable UUID id) {
         String filter =
                 LabelOptions.query(
-                        volume == null ? "" : "volume=" + ApiClient.segment(volume),
+                        volume == null ? "" : "volume=" + ClusterClient.segment(volume),
                         id == null ? "" : "id=" + id,
                         LabelOptions.filter(labels));
         JsonNode json = connection.client().get(PATH + filter);
@@ -98,7 +96,7 @@ public final class SnapshotCommand {
                 json,
                 () ->
                         VolumeText.snapshots(
-                                List.of(Views.of(json, SnapshotSchemas.Snapshot[].class))));
+                                List.of(ClusterClient.convert(json, Schemas.Snapshot[].class))));
     }
 
     @Command(
@@ -123,7 +121,7 @@ public final class SnapshotCommand {
                 json,
                 () ->
                         VolumeText.snapshots(
-                                List.of(Views.of(json, SnapshotSchemas.Snapshot.class))));
+                                List.of(ClusterClient.convert(json, Schemas.Snapshot.class))));
     }
 
     @Command(
@@ -167,7 +165,7 @@ public final class SnapshotCommand {
         change(
                 connection,
                 which,
-                new SnapshotSchemas.ChangeSnapshot(name, null),
+                new Schemas.ChangeSnapshot(name, null),
                 "is called " + name);
     }
 
@@ -185,11 +183,11 @@ public final class SnapshotCommand {
             @Option(names = "--remove", paramLabel = "KEY", description = "Label to remove.")
                     @Nullable List<String> removed) {
         var request =
-                new VolumeSchemas.LabelVolume(LabelOptions.changes(connection, labels, removed));
+                new Schemas.LabelVolume(LabelOptions.changes(connection, labels, removed));
         JsonNode json = connection.client().change("PATCH", which.path() + "/labels", request);
         Map<String, String> now =
                 Objects.requireNonNullElse(
-                        Views.of(json, SnapshotSchemas.Snapshot.class).labels(), Map.of());
+                        ClusterClient.convert(json, Schemas.Snapshot.class).labels(), Map.of());
         connection.print(
                 json,
                 () -> "snapshot " + which + " has the labels " + VolumeText.labels(now) + "\n");
@@ -199,7 +197,7 @@ public final class SnapshotCommand {
     void protect(
             @Mixin Connection connection,
             @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which) {
-        change(connection, which, new SnapshotSchemas.ChangeSnapshot(null, true), "is protected");
+        change(connection, which, new Schemas.ChangeSnapshot(null, true), "is protected");
     }
 
     @Command(name = "unprotect", description = "Allow a snapshot to be deleted again.")
@@ -209,14 +207,14 @@ public final class SnapshotCommand {
         change(
                 connection,
                 which,
-                new SnapshotSchemas.ChangeSnapshot(null, false),
+                new Schemas.ChangeSnapshot(null, false),
                 "can be deleted");
     }
 
     private static void change(
             Connection connection,
             SnapshotName which,
-            SnapshotSchemas.ChangeSnapshot body,
+            Schemas.ChangeSnapshot body,
             String done) {
         JsonNode json = connection.client().change("PATCH", which.path(), body);
         connection.print(json, () -> "snapshot " + which + " " + done + "\n");
@@ -282,7 +280,7 @@ public final class SnapshotCommand {
                         true),
                 "POST",
                 which.path() + "/rollback",
-                new SnapshotSchemas.RollBack(keep, discard ? true : null),
+                new Schemas.RollBack(keep, discard ? true : null),
                 json ->
                         "volume "
                                 + which.volume()
@@ -291,7 +289,7 @@ public final class SnapshotCommand {
                                 + (discard
                                         ? " again\n"
                                         : " again; snapshot "
-                                                + Views.of(json, SnapshotSchemas.Snapshot.class)
+                                                + ClusterClient.convert(json, Schemas.Snapshot.class)
                                                         .name()
                                                 + " keeps what it showed\n"));
     }

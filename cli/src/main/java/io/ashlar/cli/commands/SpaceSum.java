@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.common.CliException;
 import java.time.Duration;
@@ -25,15 +25,15 @@ final class SpaceSum {
      * @param path the API path of the volume or snapshot
      * @param insists whether to wait without a timeout
      */
-    static @Nullable Long of(ApiClient client, String path, boolean insists) {
+    static @Nullable Long of(ClusterClient client, String path, boolean insists) {
         if (insists) {
             RetryingClient retrying = new RetryingClient(client);
-            return sum(path, part -> retrying.get(part, SnapshotSchemas.SpacePart.class));
+            return sum(path, part -> retrying.get(part, Schemas.SpacePart.class));
         }
         var sum = new CompletableFuture<Long>();
         Thread.startVirtualThread(() -> {
             try {
-                sum.complete(sum(path, part -> client.get(part, SnapshotSchemas.SpacePart.class)));
+                sum.complete(sum(path, part -> client.get(part, Schemas.SpacePart.class)));
             } catch (CliException e) {
                 sum.completeExceptionally(e);
             }
@@ -48,11 +48,11 @@ final class SpaceSum {
         }
     }
 
-    private static long sum(String path, Function<String, SnapshotSchemas.SpacePart> ask) {
+    private static long sum(String path, Function<String, Schemas.SpacePart> ask) {
         long bytes = 0;
         Long next = 0L;
         while (next != null) {
-            SnapshotSchemas.SpacePart part = ask.apply(path + "/space?offset=" + next);
+            Schemas.SpacePart part = ask.apply(path + "/space?offset=" + next);
             bytes += part.bytes();
             next = part.next();
         }

@@ -1,6 +1,6 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.DurableFile;
 import java.io.IOException;
@@ -24,7 +24,7 @@ final class StateExport {
     private StateExport() {}
 
     /** Returns the response with empty contents: the secrets belong in the file only. */
-    static ObjectNode write(ApiClient client, String path, Path file) throws IOException {
+    static ObjectNode write(ClusterClient client, String path, Path file) throws IOException {
         // Only its owner can read a temporary file.
         Path response =
                 Files.createTempFile(file.toAbsolutePath().resolveSibling(""), ".draft", "");

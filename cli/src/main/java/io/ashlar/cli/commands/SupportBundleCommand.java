@@ -1,5 +1,6 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Response;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.common.OutputFiles;
@@ -8,7 +9,6 @@ import io.ashlar.common.ByteSize;
 import io.ashlar.common.Reason;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.http.HttpResponse;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -52,7 +52,7 @@ public final class SupportBundleCommand implements Runnable {
     @Override
     public void run() {
         Path file = chooseFile();
-        HttpResponse<byte[]> response = connection.client().download("/v1/support-bundle");
+        Response response = connection.client().download("/v1/support-bundle");
         write(file, response.body());
 
         ObjectNode result = JsonMapper.shared().createObjectNode();
@@ -78,7 +78,7 @@ public final class SupportBundleCommand implements Runnable {
         return file;
     }
 
-    private static List<String> missingNodes(HttpResponse<byte[]> response) {
+    private static List<String> missingNodes(Response response) {
         return response.headers()
                 .firstValue("Ashlar-Missing-Nodes")
                 .map(nodes -> List.of(nodes.split(",")))

@@ -1,8 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.AccessSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Table;
@@ -58,17 +57,17 @@ public final class TokenCommand {
                                     "Limit it to this project; its name becomes PROJECT:NAME.")
                     @Nullable String project) {
         var wanted =
-                new AccessSchemas.CreateToken(
+                new Schemas.CreateToken(
                         name,
                         role.name().toLowerCase(Locale.ROOT),
                         seconds(connection, expires),
                         project);
-        ApiClient client = connection.client();
+        ClusterClient client = connection.client();
         JsonNode json = client.change("POST", PATH, wanted);
         connection.print(
                 json,
                 () -> {
-                    var made = Views.of(json, AccessSchemas.NewToken.class);
+                    var made = ClusterClient.convert(json, Schemas.NewToken.class);
                     return """
                     %s
 
@@ -100,7 +99,7 @@ public final class TokenCommand {
                 json,
                 () -> {
                     Table table = new Table("NAME", "ROLE", "CREATED", "EXPIRES", "CREATED BY");
-                    for (var token : Views.of(json, AccessSchemas.Token[].class)) {
+                    for (var token : ClusterClient.convert(json, Schemas.Token[].class)) {
                         String expires = token.expires() == null ? "never" : token.expires();
                         table.row(
                                 token.name(),
@@ -125,11 +124,11 @@ public final class TokenCommand {
             @Parameters(paramLabel = "NAME", description = "The token's name.") String name,
             @Option(names = "--keep-created", description = "Keep the API tokens that it created.")
                     boolean keepsCreated) {
-        ApiClient client = connection.client();
+        ClusterClient client = connection.client();
         List<String> created =
                 keepsCreated || !connection.isForPeople() ? List.of() : descendants(client, name);
         String query = keepsCreated ? "?keepCreated=true" : "";
-        JsonNode json = client.change("DELETE", PATH + "/" + ApiClient.segment(name) + query, null);
+        JsonNode json = client.change("DELETE", PATH + "/" + ClusterClient.segment(name) + query, null);
         connection.print(
                 json,
                 () ->
@@ -141,9 +140,9 @@ public final class TokenCommand {
     }
 
     /** Asked beforehand, because the caller may be revoking its own token. */
-    private static List<String> descendants(ApiClient client, String name) {
-        String own = client.get("/v1/identity", AccessSchemas.Identity.class).token();
-        var tokens = client.get(PATH, AccessSchemas.Token[].class);
+    private static List<String> descendants(ClusterClient client, String name) {
+        String own = client.get("/v1/identity", Schemas.Identity.class).token();
+        var tokens = client.get(PATH, Schemas.Token[].class);
         List<String> tree = new ArrayList<>(List.of(name));
         for (int i = 0; i < tree.size(); i++) {
             for (var token : tokens) {
@@ -165,7 +164,7 @@ public final class TokenCommand {
         connection.print(
                 json,
                 () -> {
-                    var list = Views.of(json, AccessSchemas.JoinTokenList.class);
+                    var list = ClusterClient.convert(json, Schemas.JoinTokenList.class);
                     Table table = new Table("ID", "NODE", "CREATED", "EXPIRES", "CREATED BY");
                     for (var token : list.tokens()) {
                         table.row(
@@ -190,7 +189,7 @@ public final class TokenCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "ID", description = "From 'ashlar token list-join'.")
                     String id) {
-        String path = JOIN_PATH + "/" + ApiClient.segment(id) + "/revoke";
+        String path = JOIN_PATH + "/" + ClusterClient.segment(id) + "/revoke";
         JsonNode json = connection.client().change("POST", path, null);
         connection.print(json, () -> "revoked join token " + id + "\n");
     }

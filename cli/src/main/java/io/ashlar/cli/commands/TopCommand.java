@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.StatisticsSchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.StagesTable;
@@ -91,7 +91,7 @@ public final class TopCommand implements Callable<Integer> {
         do {
             JsonNode json = connection.client().get("/v1/statistics?seconds=" + interval);
             if (isLive) {
-                var activity = Views.of(json, StatisticsSchemas.Activity.class);
+                var activity = ClusterClient.convert(json, Schemas.Activity.class);
                 int fit = terminal.rows() - LINES_AROUND - activity.nodes().size();
                 int width = terminal.columns() - 1; // some terminals wrap at the last column
                 String text = text(activity, Math.clamp(fit, 1, rows), isByStage, width);
@@ -102,7 +102,7 @@ public final class TopCommand implements Callable<Integer> {
                         json,
                         () ->
                                 text(
-                                        Views.of(json, StatisticsSchemas.Activity.class),
+                                        ClusterClient.convert(json, Schemas.Activity.class),
                                         rows,
                                         isByStage,
                                         Integer.MAX_VALUE));
@@ -112,13 +112,13 @@ public final class TopCommand implements Callable<Integer> {
     }
 
     public static String text(
-            StatisticsSchemas.Activity activity, int rows, boolean isByStage, int width) {
-        List<StatisticsSchemas.VolumeActivity> busiest =
+            Schemas.Activity activity, int rows, boolean isByStage, int width) {
+        List<Schemas.VolumeActivity> busiest =
                 activity.volumes().stream()
                         .sorted(
                                 Comparator.comparingDouble(TopCommand::perSecond)
                                         .reversed()
-                                        .thenComparing(StatisticsSchemas.VolumeActivity::volume))
+                                        .thenComparing(Schemas.VolumeActivity::volume))
                         .limit(rows)
                         .toList();
         return isByStage
@@ -127,8 +127,8 @@ public final class TopCommand implements Callable<Integer> {
     }
 
     private static String text(
-            StatisticsSchemas.Activity activity,
-            List<StatisticsSchemas.VolumeActivity> busiest,
+            Schemas.Activity activity,
+            List<Schemas.VolumeActivity> busiest,
             int width) {
         Table volumes = table("VOLUME", "OWNER");
         busiest.forEach(v ->
@@ -140,7 +140,7 @@ public final class TopCommand implements Callable<Integer> {
                         v.writes(),
                         v.others()));
         Table nodes = table("NODE", "");
-        for (StatisticsSchemas.NodeActivity node : activity.nodes()) {
+        for (Schemas.NodeActivity node : activity.nodes()) {
             row(
                     nodes,
                     List.of(node.node(), ""),
@@ -159,7 +159,7 @@ public final class TopCommand implements Callable<Integer> {
                         nodes.render(width, EXPENDABLE));
     }
 
-    private static double perSecond(StatisticsSchemas.VolumeActivity volume) {
+    private static double perSecond(Schemas.VolumeActivity volume) {
         return volume.reads().perSecond()
                 + volume.writes().perSecond()
                 + volume.others().perSecond();
@@ -187,9 +187,9 @@ public final class TopCommand implements Callable<Integer> {
             Table table,
             List<Object> first,
             int queueDepth,
-            StatisticsSchemas.IoActivity reads,
-            StatisticsSchemas.IoActivity writes,
-            StatisticsSchemas.IoActivity others) {
+            Schemas.IoActivity reads,
+            Schemas.IoActivity writes,
+            Schemas.IoActivity others) {
         table.row(
                 first.get(0),
                 first.get(1),

@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.UpgradeSchemas;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.UpgradeText;
@@ -32,7 +32,7 @@ public final class UpgradeCommand {
     void status(@Mixin Connection connection) {
         JsonNode json = connection.client().get(PATH);
         connection.print(
-                json, () -> UpgradeText.status(Views.of(json, UpgradeSchemas.Upgrade.class)));
+                json, () -> UpgradeText.status(ClusterClient.convert(json, Schemas.Upgrade.class)));
     }
 
     @Command(
@@ -50,7 +50,7 @@ public final class UpgradeCommand {
                 "POST",
                 PATH + "/finalize",
                 null,
-                json -> UpgradeText.finalized(Views.of(json, UpgradeSchemas.Finalized.class)));
+                json -> UpgradeText.finalized(ClusterClient.convert(json, Schemas.Finalized.class)));
     }
 
     @Command(

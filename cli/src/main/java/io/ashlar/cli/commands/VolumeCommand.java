@@ -1,12 +1,8 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HostSchemas;
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.cli.backup.LiveImportCommand;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.common.SnapshotName;
@@ -92,7 +88,7 @@ public final class VolumeCommand {
             throw connection.usage("--lun requires --any-host; or use 'ashlar volume map'");
         }
         var request =
-                new VolumeSchemas.CreateVolume(
+                new Schemas.CreateVolume(
                         name,
                         size,
                         null,
@@ -111,7 +107,7 @@ public final class VolumeCommand {
 
     /** The LUN of a new volume, or how to map it. */
     private static String seenBy(JsonNode made) {
-        Integer lun = Views.of(made, VolumeSchemas.Volume.class).anyHostLun();
+        Integer lun = ClusterClient.convert(made, Schemas.Volume.class).anyHostLun();
         return lun == null
                 ? "; 'ashlar volume map' maps it to hosts\n"
                 : "; any host sees it as LUN " + lun + "\n";
@@ -154,7 +150,7 @@ public final class VolumeCommand {
                         .change(
                                 "POST",
                                 sourcePath(connection, which) + "/clone",
-                                new SnapshotSchemas.CloneVolume(
+                                new Schemas.CloneVolume(
                                         name,
                                         anyHost,
                                         lun,
@@ -172,7 +168,7 @@ public final class VolumeCommand {
         try {
             return source.contains("@")
                     ? new SnapshotName.Converter().convert(source).path()
-                    : PATH + ApiClient.segment(source);
+                    : PATH + ClusterClient.segment(source);
         } catch (TypeConversionException e) {
             throw connection.usage(String.valueOf(e.getMessage()));
         }
@@ -190,8 +186,8 @@ public final class VolumeCommand {
         JobCommand.start(connection, flattened(name));
     }
 
-    private static ClusterSchemas.StartJob flattened(String name) {
-        return new ClusterSchemas.StartJob("FLATTEN", null, name, null, null);
+    private static Schemas.StartJob flattened(String name) {
+        return new Schemas.StartJob("FLATTEN", null, name, null, null);
     }
 
     @Command(name = "list", description = "List the volumes.")
@@ -209,7 +205,7 @@ public final class VolumeCommand {
         JsonNode json = connection.client().get("/v1/volumes" + filter);
         connection.print(
                 json,
-                () -> StatusText.volumes(List.of(Views.of(json, VolumeSchemas.Volume[].class))));
+                () -> StatusText.volumes(List.of(ClusterClient.convert(json, Schemas.Volume[].class))));
     }
 
     @Command(
@@ -227,7 +223,7 @@ public final class VolumeCommand {
                             description = "Compute its used space, however long that takes.")
                     boolean space,
             @Mixin LibvirtOptions libvirt) {
-        String path = PATH + ApiClient.segment(name);
+        String path = PATH + ClusterClient.segment(name);
         JsonNode json = connection.client().get(path);
         if (json instanceof ObjectNode volume && (space || !libvirt.isRecipeOnly())) {
             volume.put("usedBytes", SpaceSum.of(connection.client(), path, space));
@@ -257,8 +253,8 @@ public final class VolumeCommand {
                         .client()
                         .change(
                                 "PUT",
-                                PATH + ApiClient.segment(name) + "/settings",
-                                new VolumeSchemas.VolumeSettings(durability));
+                                PATH + ClusterClient.segment(name) + "/settings",
+                                new Schemas.VolumeSettings(durability));
         connection.print(json, () -> "volume " + name + " has durability " + durability + "\n");
     }
 
@@ -290,9 +286,9 @@ public final class VolumeCommand {
         if (discardData && !shrink) {
             throw connection.usage("--discard-data requires --shrink");
         }
-        String path = PATH + ApiClient.segment(name);
+        String path = PATH + ClusterClient.segment(name);
         var request =
-                new VolumeSchemas.ResizeVolume(
+                new Schemas.ResizeVolume(
                         size, null, shrink ? true : null, discardData ? true : null);
         if (shrink || confirmation.isDryRun()) {
             String without = discardData ? ", without what it has beyond that" : "";
@@ -311,7 +307,7 @@ public final class VolumeCommand {
     }
 
     private static String resized(String name, JsonNode json) {
-        long bytes = Views.of(json, VolumeSchemas.Volume.class).bytes();
+        long bytes = ClusterClient.convert(json, Schemas.Volume.class).bytes();
         return "volume %s has %s (%s bytes)%n".formatted(name, ByteSize.format(bytes), bytes);
     }
 
@@ -325,7 +321,7 @@ public final class VolumeCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
             @Mixin QosOptions limits) {
-        limits.change(connection, PATH + ApiClient.segment(name), "volume " + name);
+        limits.change(connection, PATH + ClusterClient.segment(name), "volume " + name);
     }
 
     @Command(
@@ -362,7 +358,7 @@ public final class VolumeCommand {
                         true),
                 "DELETE",
                 PATH
-                        + ApiClient.segment(name)
+                        + ClusterClient.segment(name)
                         + LabelOptions.query(
                                 now ? "now=true" : "",
                                 defer ? "defer=true" : "",
@@ -373,13 +369,13 @@ public final class VolumeCommand {
 
     /** Names the hosts that lose the volume. */
     private static String seenBy(Connection connection, String name) {
-        JsonNode json = connection.client().get(PATH + ApiClient.segment(name));
-        return VolumeText.seenBy(Views.of(json, VolumeSchemas.Volume.class));
+        JsonNode json = connection.client().get(PATH + ClusterClient.segment(name));
+        return VolumeText.seenBy(ClusterClient.convert(json, Schemas.Volume.class));
     }
 
     private static boolean hasTrash(Connection connection) {
         JsonNode json = connection.client().get("/v1/settings");
-        Long seconds = Views.of(json, ClusterSchemas.Settings.class).trashSeconds();
+        Long seconds = ClusterClient.convert(json, Schemas.Settings.class).trashSeconds();
         return seconds == null || seconds > 0;
     }
 
@@ -397,7 +393,7 @@ public final class VolumeCommand {
                     kept,
                     () ->
                             VolumeText.deleted(
-                                    List.of(Views.of(kept, VolumeSchemas.DeletedVolume[].class))));
+                                    List.of(ClusterClient.convert(kept, Schemas.DeletedVolume[].class))));
             return;
         }
         JsonNode json = connection.client().get(TRASH);
@@ -405,7 +401,7 @@ public final class VolumeCommand {
                 json,
                 () ->
                         VolumeText.trash(
-                                List.of(Views.of(json, VolumeSchemas.TrashedVolume[].class))));
+                                List.of(ClusterClient.convert(json, Schemas.TrashedVolume[].class))));
     }
 
     @Command(
@@ -427,12 +423,12 @@ public final class VolumeCommand {
                         .client()
                         .change(
                                 "POST",
-                                TRASH + "/" + ApiClient.segment(volume) + "/restore",
-                                new VolumeSchemas.RestoreVolume(name));
+                                TRASH + "/" + ClusterClient.segment(volume) + "/restore",
+                                new Schemas.RestoreVolume(name));
         connection.print(
                 json,
                 () -> {
-                    VolumeSchemas.Volume restored = Views.of(json, VolumeSchemas.Volume.class);
+                    Schemas.Volume restored = ClusterClient.convert(json, Schemas.Volume.class);
                     String seenBy = VolumeText.seenBy(restored);
                     return "volume "
                             + restored.name()
@@ -454,7 +450,7 @@ public final class VolumeCommand {
                 new Confirmation.Action(
                         "delete the contents of volume " + volume + " permanently", true),
                 "DELETE",
-                TRASH + "/" + ApiClient.segment(volume),
+                TRASH + "/" + ClusterClient.segment(volume),
                 null,
                 _ -> "volume " + volume + " is deleted permanently\n");
     }
@@ -469,8 +465,8 @@ public final class VolumeCommand {
                         .client()
                         .change(
                                 "PUT",
-                                PATH + ApiClient.segment(name) + "/name",
-                                new VolumeSchemas.RenameVolume(wanted));
+                                PATH + ClusterClient.segment(name) + "/name",
+                                new Schemas.RenameVolume(wanted));
         connection.print(json, () -> "volume " + name + " is called " + wanted + "\n");
     }
 
@@ -495,15 +491,15 @@ public final class VolumeCommand {
                         .client()
                         .change(
                                 "PATCH",
-                                PATH + ApiClient.segment(name) + "/labels",
-                                new VolumeSchemas.LabelVolume(changes));
+                                PATH + ClusterClient.segment(name) + "/labels",
+                                new Schemas.LabelVolume(changes));
         connection.print(
                 json,
                 () ->
                         "volume "
                                 + name
                                 + " has the labels "
-                                + VolumeText.labels(Views.of(json, VolumeSchemas.Volume.class))
+                                + VolumeText.labels(ClusterClient.convert(json, Schemas.Volume.class))
                                 + "\n");
     }
 
@@ -523,7 +519,7 @@ public final class VolumeCommand {
                 new Confirmation.Action(
                         "let others write to volume " + name + ", whoever holds it", false),
                 "DELETE",
-                PATH + ApiClient.segment(name) + "/reservations",
+                PATH + ClusterClient.segment(name) + "/reservations",
                 null,
                 _ -> "volume " + name + " is reserved by nobody\n");
     }
@@ -543,7 +539,7 @@ public final class VolumeCommand {
                 new Confirmation.Action(
                         "let hosts write to volume " + name + ", though one forbade it", false),
                 "DELETE",
-                PATH + ApiClient.segment(name) + "/write-protection",
+                PATH + ClusterClient.segment(name) + "/write-protection",
                 null,
                 _ -> "hosts can write to volume " + name + "\n");
     }
@@ -563,12 +559,12 @@ public final class VolumeCommand {
                         .client()
                         .change(
                                 "POST",
-                                PATH + ApiClient.segment(name) + "/move",
-                                new VolumeSchemas.MoveVolume(node));
+                                PATH + ClusterClient.segment(name) + "/move",
+                                new Schemas.MoveVolume(node));
         connection.print(
                 json,
                 () -> {
-                    VolumeSchemas.Moved moved = Views.of(json, VolumeSchemas.Moved.class);
+                    Schemas.Moved moved = ClusterClient.convert(json, Schemas.Moved.class);
                     return "volume %s moved from node %s to node %s, access epoch %s%n"
                             .formatted(name, moved.from(), moved.to(), moved.accessEpoch());
                 });
@@ -586,7 +582,7 @@ public final class VolumeCommand {
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
             @Parameters(paramLabel = "POOL", description = "The destination pool.") String pool) {
         JobCommand.start(
-                connection, new ClusterSchemas.StartJob("MOVE_POOL", null, name, null, pool));
+                connection, new Schemas.StartJob("MOVE_POOL", null, name, null, pool));
     }
 
     @Command(
@@ -599,9 +595,9 @@ public final class VolumeCommand {
     void fenceProof(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name) {
-        JsonNode json = connection.client().get(PATH + ApiClient.segment(name) + "/fence-proof");
+        JsonNode json = connection.client().get(PATH + ClusterClient.segment(name) + "/fence-proof");
         connection.print(
-                json, () -> FenceText.proof(Views.of(json, VolumeSchemas.FenceProof.class)));
+                json, () -> FenceText.proof(ClusterClient.convert(json, Schemas.FenceProof.class)));
     }
 
     @Command(
@@ -643,7 +639,7 @@ public final class VolumeCommand {
                                 + (viewer.areMany() ? " see " : " sees ")
                                 + name
                                 + " as LUN "
-                                + Views.of(json, HostSchemas.GroupMapping.class).lun()
+                                + ClusterClient.convert(json, Schemas.GroupMapping.class).lun()
                                 + "\n");
     }
 
@@ -709,10 +705,10 @@ public final class VolumeCommand {
         }
 
         String path(String volume) {
-            String segment = ApiClient.segment(volume);
+            String segment = ClusterClient.segment(volume);
             return root.isEmpty()
                     ? PATH + segment + "/any-host"
-                    : root + "/" + ApiClient.segment(name) + "/volumes/" + segment;
+                    : root + "/" + ClusterClient.segment(name) + "/volumes/" + segment;
         }
     }
 }

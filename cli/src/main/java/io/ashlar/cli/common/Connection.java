@@ -1,6 +1,6 @@
 package io.ashlar.cli.common;
 
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Target;
 import io.ashlar.cli.setup.NodeFile;
 import io.ashlar.cli.text.Yaml;
@@ -68,7 +68,7 @@ public final class Connection {
             description = "Output format: table (default), json or yaml.")
     private Output output = Output.table;
 
-    public ApiClient client() {
+    public ClusterClient client() {
         if (local == null) {
             return Target.client(api);
         }
@@ -109,7 +109,7 @@ public final class Connection {
         out().print(
                         switch (output) {
                             case table -> forPeople.get();
-                            case json -> ApiClient.pretty(json) + "\n";
+                            case json -> ClusterClient.pretty(json) + "\n";
                             case yaml -> Yaml.of(json);
                         });
         out().flush();

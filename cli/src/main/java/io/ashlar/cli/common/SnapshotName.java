@@ -1,6 +1,6 @@
 package io.ashlar.cli.common;
 
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.ClusterClient;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -21,7 +21,7 @@ public record SnapshotName(String volume, String name) {
 
     /** Its API path. */
     public String path() {
-        return "/v1/volumes/" + ApiClient.segment(volume) + "/snapshots/" + ApiClient.segment(name);
+        return "/v1/volumes/" + ClusterClient.segment(volume) + "/snapshots/" + ClusterClient.segment(name);
     }
 
     @Override

@@ -1,9 +1,7 @@
 package io.ashlar.cli.dev;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.VolumeSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Target;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.crypt.KeyFile;
@@ -129,7 +127,7 @@ final class DevCluster {
         return nodes.get(number - 1);
     }
 
-    ApiClient client() {
+    ClusterClient client() {
         return security.client(settings.apiUrls());
     }
 
@@ -161,7 +159,7 @@ final class DevCluster {
                             + " was removed from the cluster, which refuses it from then on;"
                             + " 'ashlar dev add-node' adds another");
         }
-        NodeSchemas.Local other = node.process().isPresent() ? null : statusAt(node);
+        Schemas.Local other = node.process().isPresent() ? null : statusAt(node);
         if (other != null) {
             throw CliException.failed(
                     "node "
@@ -220,9 +218,9 @@ final class DevCluster {
     }
 
     /** The status from the first node that replies; null if no node of this cluster does. */
-    ClusterSchemas.@Nullable Status status() {
+    Schemas.@Nullable Status status() {
         try {
-            ClusterSchemas.Status status = client().get("/v1/status", ClusterSchemas.Status.class);
+            Schemas.Status status = client().get("/v1/status", Schemas.Status.class);
             if (!status.cluster().equals(settings.cluster())) {
                 return null; // another cluster uses its addresses
             }
@@ -235,7 +233,7 @@ final class DevCluster {
         }
     }
 
-    private static NodeSchemas.@Nullable Node find(ClusterSchemas.Status status, DevNode node) {
+    private static Schemas.@Nullable Node find(Schemas.Status status, DevNode node) {
         return status.nodes().stream()
                 .filter(each -> each.id() == node.number())
                 .findFirst()
@@ -243,10 +241,10 @@ final class DevCluster {
     }
 
     /** The local status of whichever node listens at this node's address; null if none does. */
-    private NodeSchemas.@Nullable Local statusAt(DevNode node) {
+    private Schemas.@Nullable Local statusAt(DevNode node) {
         String address = settings.at(node.number(), DevSettings.API_PORT);
         try {
-            return security.client(address).get("/v1/local", NodeSchemas.Local.class);
+            return security.client(address).get("/v1/local", Schemas.Local.class);
         } catch (CliException e) {
             return null;
         }
@@ -282,11 +280,11 @@ final class DevCluster {
 
     private boolean isUp(DevNode node, boolean isNew) {
         if (isNew) {
-            ClusterSchemas.Status status = status();
-            NodeSchemas.Node found = status == null ? null : find(status, node);
+            Schemas.Status status = status();
+            Schemas.Node found = status == null ? null : find(status, node);
             return found != null && found.up();
         }
-        NodeSchemas.Local answer = statusAt(node);
+        Schemas.Local answer = statusAt(node);
         return answer != null
                 && answer.cluster().equals(settings.cluster())
                 && answer.node() == node.number();
@@ -307,10 +305,10 @@ final class DevCluster {
      *
      * @throws CliException with the end of the failed node's log
      */
-    ClusterSchemas.Status awaitHealthy(int seconds) {
+    Schemas.Status awaitHealthy(int seconds) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (true) {
-            ClusterSchemas.Status status = status();
+            Schemas.Status status = status();
             for (DevNode node : nodes()) {
                 if (node.process().isEmpty()) {
                     throw ended(node);
@@ -326,13 +324,13 @@ final class DevCluster {
         }
     }
 
-    private boolean isHealthy(ClusterSchemas.Status status) {
-        return status.health() == ClusterSchemas.Health.HEALTHY
+    private boolean isHealthy(Schemas.Status status) {
+        return status.health() == Schemas.Health.HEALTHY
                 && status.nodes().size() == nodes().size()
                 && status.nodes().stream().allMatch(n -> n.up() && n.inTouch());
     }
 
-    private CliException late(ClusterSchemas.@Nullable Status status, int seconds) {
+    private CliException late(Schemas.@Nullable Status status, int seconds) {
         StringBuilder message =
                 new StringBuilder("the cluster is not healthy after " + seconds + " s: ");
         List<DevNode> suspects = nodes();
@@ -342,7 +340,7 @@ final class DevCluster {
             List<Integer> up =
                     status.nodes().stream()
                             .filter(n -> n.up() && n.inTouch())
-                            .map(NodeSchemas.Node::id)
+                            .map(Schemas.Node::id)
                             .toList();
             suspects = nodes().stream().filter(n -> !up.contains(n.number())).toList();
             message.append(status.placementGroups().healthy())
@@ -374,14 +372,14 @@ final class DevCluster {
         client().change(
                         "PUT",
                         "/v1/pools/default/settings",
-                        new VolumeSchemas.PoolSettings(compression, null, null, null));
+                        new Schemas.PoolSettings(compression, null, null, null));
     }
 
     /** Creates the volume {@code demo} if it is missing. */
     void makeVolume(String size) {
-        ApiClient client = client();
-        VolumeSchemas.Volume[] volumes = client.get("/v1/volumes", VolumeSchemas.Volume[].class);
-        for (VolumeSchemas.Volume volume : volumes) {
+        ClusterClient client = client();
+        Schemas.Volume[] volumes = client.get("/v1/volumes", Schemas.Volume[].class);
+        for (Schemas.Volume volume : volumes) {
             if (volume.name().equals(VOLUME)) {
                 return;
             }
@@ -389,12 +387,12 @@ final class DevCluster {
         client.change(
                 "POST",
                 "/v1/volumes",
-                new VolumeSchemas.CreateVolume(
+                new Schemas.CreateVolume(
                         VOLUME, size, null, null, null, null, true, LUN, null, null, null, null));
     }
 
     /** Prints the addresses and example commands. */
-    void printWelcome(PrintWriter out, ClusterSchemas.Status status) {
+    void printWelcome(PrintWriter out, Schemas.Status status) {
         String target = status.target();
         String first = settings.at(1, DevSettings.ISCSI_PORT);
         String url = "iscsi://" + first + "/" + target + "/" + LUN;
@@ -421,7 +419,7 @@ final class DevCluster {
             out.printf(
                     "  export ASHLAR_LOGIN='%s'%n%n",
                     security.loginFile().toString().replace("'", "'\\''"));
-        } else if (!settings.apiUrls().equals(ApiClient.DEFAULT_URLS)
+        } else if (!settings.apiUrls().equals(ClusterClient.DEFAULT_URLS)
                 || Target.isAnotherCluster()) {
             out.printf("For other commands of 'ashlar':%n");
             out.printf("  export ASHLAR_API=%s%n%n", settings.apiUrls());

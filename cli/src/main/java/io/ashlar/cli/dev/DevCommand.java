@@ -1,6 +1,6 @@
 package io.ashlar.cli.dev;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.text.StatusText;
@@ -299,7 +299,7 @@ public final class DevCommand implements Runnable {
         Terminal terminal = new Terminal();
         String last = "";
         while (true) {
-            ClusterSchemas.Status status = cluster.status();
+            Schemas.Status status = cluster.status();
             String line = status == null ? "no node answers" : StatusText.line(status);
             if (Terminal.isPresent()) {
                 out.print("\r\u001b[K" + terminal.cut(line));
@@ -338,7 +338,7 @@ public final class DevCommand implements Runnable {
                             + ", log "
                             + node.log());
         }
-        ClusterSchemas.@Nullable Status status = running == 0 ? null : cluster.status();
+        Schemas.@Nullable Status status = running == 0 ? null : cluster.status();
         if (status != null) {
             say(StatusText.line(status));
         } else {

@@ -1,7 +1,7 @@
 package io.ashlar.cli.dev;
 
-import io.ashlar.api.VolumeSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,7 +23,7 @@ final class DevLoad {
     private static final double NANOS_PER_MILLI = 1e6;
 
     private final DevCluster cluster;
-    private final ApiClient client;
+    private final ClusterClient client;
     private final PrintWriter out;
     private final boolean isNvme;
 
@@ -50,11 +50,11 @@ final class DevLoad {
      * @param seconds per workload
      */
     void run(@Nullable DevNode wanted, int seconds) {
-        VolumeSchemas.Volume made = make();
+        Schemas.Volume made = make();
         int owner = made.owner();
         if (wanted != null && wanted.number() != owner) {
             owner = wanted.number();
-            client.change("POST", path() + "/move", new VolumeSchemas.MoveVolume(owner));
+            client.change("POST", path() + "/move", new Schemas.MoveVolume(owner));
         }
         if (isNvme && !cluster.node(owner).servesNvme()) {
             throw CliException.failed(
@@ -81,13 +81,13 @@ final class DevLoad {
         }
     }
 
-    private VolumeSchemas.Volume make() {
+    private Schemas.Volume make() {
         var wanted =
-                new VolumeSchemas.CreateVolume(
+                new Schemas.CreateVolume(
                         volume, SIZE, null, null, null, null, true, null, null, null, null, null);
         client.change("POST", VOLUMES, wanted);
         Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
-        return client.get(path(), VolumeSchemas.Volume.class);
+        return client.get(path(), Schemas.Volume.class);
     }
 
     private void delete() {
@@ -104,7 +104,7 @@ final class DevLoad {
         return VOLUMES + "/" + volume;
     }
 
-    private Initiator attach(VolumeSchemas.Volume made, int node) throws IOException {
+    private Initiator attach(Schemas.Volume made, int node) throws IOException {
         DevSettings settings = cluster.settings();
         String target = client.get("/v1/status").path("target").asString();
         if (isNvme) {

@@ -1,7 +1,7 @@
 package io.ashlar.cli.dev;
 
-import io.ashlar.api.AccessSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Login;
 import io.ashlar.cli.setup.Enrollment;
 import io.ashlar.cli.setup.TlsFiles;
@@ -63,10 +63,10 @@ record DevSecurity(Path directory, DevSettings settings) {
         if (!isSecure() || Files.exists(tlsDirectory(node).caFile())) {
             return;
         }
-        var wanted = new AccessSchemas.CreateJoinToken(null);
+        var wanted = new Schemas.CreateJoinToken(null);
         String token =
                 client(settings.apiUrls())
-                        .post("/v1/join-tokens", wanted, AccessSchemas.NewJoinToken.class)
+                        .post("/v1/join-tokens", wanted, Schemas.NewJoinToken.class)
                         .secret();
         var keys = CertificateAuthority.newKeyPair();
         var joined = new Enrollment(token).redeem(node, settings.addressOf(node), keys, true);
@@ -103,11 +103,11 @@ record DevSecurity(Path directory, DevSettings settings) {
     }
 
     /** A client of these nodes, by HTTPS if the cluster is secure. */
-    ApiClient client(String urls) {
+    ClusterClient client(String urls) {
         return isSecure()
-                ? new ApiClient(
+                ? new ClusterClient(
                         urls.replace("http://", "https://"),
                         Optional.of(Login.read(loginFile()).credentials()))
-                : new ApiClient(urls);
+                : new ClusterClient(urls);
     }
 }

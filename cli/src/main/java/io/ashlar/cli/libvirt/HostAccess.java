@@ -1,8 +1,7 @@
 package io.ashlar.cli.libvirt;
 
-import io.ashlar.api.HostSchemas;
-import io.ashlar.api.VolumeSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Shell;
 import io.ashlar.common.InitiatorName;
@@ -22,8 +21,8 @@ record HostAccess(@Nullable String host, int lun, boolean isReadOnly, boolean ha
      * @param name an initiator name or NQN; null for the volume's only host, or else any host
      * @throws CliException if the host has no access, or the choice is ambiguous
      */
-    static HostAccess of(ApiClient client, VolumeSchemas.Volume volume, @Nullable String name) {
-        List<HostSchemas.Mapping> mappings = volume.mappings();
+    static HostAccess of(ClusterClient client, Schemas.Volume volume, @Nullable String name) {
+        List<Schemas.Mapping> mappings = volume.mappings();
         if (name != null) {
             return ofHost(client, volume, InitiatorName.parse(name));
         }
@@ -40,12 +39,12 @@ record HostAccess(@Nullable String host, int lun, boolean isReadOnly, boolean ha
                                 mappings.size(),
                                 mappings.stream()
                                         .limit(NAMED_MAX)
-                                        .map(HostSchemas.Mapping::host)
+                                        .map(Schemas.Mapping::host)
                                         .collect(Collectors.joining(", "))));
     }
 
     /** Whether the volume is mapped, and only read-only. */
-    static boolean isReadOnlyForAll(VolumeSchemas.Volume volume) {
+    static boolean isReadOnlyForAll(Schemas.Volume volume) {
         boolean allHosts =
                 volume.mappings().stream().allMatch(each -> Boolean.TRUE.equals(each.readOnly()));
         return allHosts
@@ -54,8 +53,8 @@ record HostAccess(@Nullable String host, int lun, boolean isReadOnly, boolean ha
                         : Boolean.TRUE.equals(volume.anyHostReadOnly()));
     }
 
-    private static HostAccess ofHost(ApiClient client, VolumeSchemas.Volume volume, String name) {
-        for (HostSchemas.Host host : client.get("/v1/hosts", HostSchemas.Host[].class)) {
+    private static HostAccess ofHost(ClusterClient client, Schemas.Volume volume, String name) {
+        for (Schemas.Host host : client.get("/v1/hosts", Schemas.Host[].class)) {
             List<String> nqns = host.nqns() == null ? List.of() : host.nqns();
             if (host.name().equalsIgnoreCase(name)
                     || nqns.stream().anyMatch(name::equalsIgnoreCase)) {
@@ -65,14 +64,14 @@ record HostAccess(@Nullable String host, int lun, boolean isReadOnly, boolean ha
         return anyHost(volume, name, false);
     }
 
-    private static HostAccess ofRegistered(VolumeSchemas.Volume volume, HostSchemas.Host host) {
+    private static HostAccess ofRegistered(Schemas.Volume volume, Schemas.Host host) {
         if (Boolean.TRUE.equals(host.fenced())) {
             throw CliException.failed(
                     "host %s is fenced; restore its access with: ashlar host unfence %s"
                             .formatted(host.name(), Shell.quote(host.name())));
         }
-        boolean hasChap = host.chap() != null && host.chap() != HostSchemas.Chap.NONE;
-        for (HostSchemas.Mapping mapping : volume.mappings()) {
+        boolean hasChap = host.chap() != null && host.chap() != Schemas.Chap.NONE;
+        for (Schemas.Mapping mapping : volume.mappings()) {
             if (mapping.host().equals(host.name())) {
                 boolean isReadOnly = Boolean.TRUE.equals(mapping.readOnly());
                 return new HostAccess(host.name(), mapping.lun(), isReadOnly, hasChap);
@@ -82,7 +81,7 @@ record HostAccess(@Nullable String host, int lun, boolean isReadOnly, boolean ha
     }
 
     private static HostAccess anyHost(
-            VolumeSchemas.Volume volume, @Nullable String host, boolean hasChap) {
+            Schemas.Volume volume, @Nullable String host, boolean hasChap) {
         Integer lun = volume.anyHostLun();
         if (lun == null) {
             throw CliException.failed(

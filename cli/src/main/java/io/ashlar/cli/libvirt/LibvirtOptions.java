@@ -1,10 +1,7 @@
 package io.ashlar.cli.libvirt;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.VolumeSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.StatusText;
@@ -106,12 +103,12 @@ public final class LibvirtOptions {
         connection.print(json, () -> text(recipe));
     }
 
-    private static VolumeSchemas.Volume volume(JsonNode json) {
-        return Views.of(json, VolumeSchemas.Volume.class);
+    private static Schemas.Volume volume(JsonNode json) {
+        return ClusterClient.convert(json, Schemas.Volume.class);
     }
 
     /** The volume's properties do not depend on the further requests that the recipe needs. */
-    private String withDefaultRecipe(Connection connection, VolumeSchemas.Volume volume) {
+    private String withDefaultRecipe(Connection connection, Schemas.Volume volume) {
         try {
             return text(recipe(connection, volume));
         } catch (CliException e) {
@@ -123,7 +120,7 @@ public final class LibvirtOptions {
         if (isRecipeOnly()) {
             return onlyXml ? recipe.xml() : recipe.commands();
         }
-        VolumeSchemas.Volume volume = recipe.volume();
+        Schemas.Volume volume = recipe.volume();
         boolean isMapped = volume.anyHostLun() != null || !volume.mappings().isEmpty();
         return StatusText.volume(volume)
                 + "\nTo attach it to a libvirt domain, "
@@ -132,7 +129,7 @@ public final class LibvirtOptions {
                 + recipe.commands();
     }
 
-    private Recipe recipe(Connection connection, VolumeSchemas.Volume volume) {
+    private Recipe recipe(Connection connection, Schemas.Volume volume) {
         String disk = Objects.requireNonNullElse(device, "vdb");
         if (!disk.matches("[sv]d[a-z]{1,3}")) {
             throw connection.usage("--target must be like vdb, for virtio, or sdb, for SCSI");
@@ -143,8 +140,8 @@ public final class LibvirtOptions {
                     "--secret-file requires --via qemu; the hypervisor's own initiator has its"
                             + " secrets in its configuration");
         }
-        ApiClient client = connection.client();
-        ClusterSchemas.Status status = client.get("/v1/status", ClusterSchemas.Status.class);
+        ClusterClient client = connection.client();
+        Schemas.Status status = client.get("/v1/status", Schemas.Status.class);
         Portal address;
         try {
             address = portal(status, volume.owner(), initiator == Via.nvme);
@@ -182,16 +179,16 @@ public final class LibvirtOptions {
     }
 
     /** Without {@code --portal}, prefers nodes that are up, and among them the owner. */
-    private Portal portal(ClusterSchemas.Status status, int owner, boolean isNvme) {
+    private Portal portal(Schemas.Status status, int owner, boolean isNvme) {
         int defaultPort = isNvme ? NVME_PORT : ISCSI_PORT;
         if (portal != null) {
             return Portal.parse(portal, defaultPort);
         }
         return status.nodes().stream()
                 .sorted(
-                        Comparator.comparing((NodeSchemas.Node node) -> !node.up())
+                        Comparator.comparing((Schemas.Node node) -> !node.up())
                                 .thenComparing(node -> node.id() != owner))
-                .map(NodeSchemas.Node::addresses)
+                .map(Schemas.Node::addresses)
                 .map(addresses -> isNvme ? addresses.nvmePortals() : addresses.iscsiPortals())
                 .flatMap(List::stream)
                 .findFirst()

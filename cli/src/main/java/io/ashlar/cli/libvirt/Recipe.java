@@ -1,6 +1,6 @@
 package io.ashlar.cli.libvirt;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.cli.common.Shell;
 import io.ashlar.common.Naa;
 import io.ashlar.common.Sizes;
@@ -16,7 +16,7 @@ import java.util.List;
  * @param secretFile the file on the hypervisor that holds the CHAP secret
  */
 record Recipe(
-        VolumeSchemas.Volume volume,
+        Schemas.Volume volume,
         Source source,
         boolean isReadOnly,
         String domain,

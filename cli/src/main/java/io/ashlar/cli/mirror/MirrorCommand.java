@@ -1,9 +1,8 @@
 package io.ashlar.cli.mirror;
 
-import io.ashlar.api.MirrorSchemas;
-import io.ashlar.api.MirrorSchemas.MirrorStatus;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.MirrorStatus;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.commands.ClusterCommand;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
@@ -29,7 +28,7 @@ public final class MirrorCommand {
     static final String PATH = "/v1/mirrors";
 
     static String path(String name) {
-        return PATH + "/" + ApiClient.segment(name);
+        return PATH + "/" + ClusterClient.segment(name);
     }
 
     /** The settings of a mirror; one that is absent stays as it is. */
@@ -85,7 +84,7 @@ public final class MirrorCommand {
                             description = "All of its volumes.")
                     @Nullable List<String> volumes) {
         var wanted =
-                new MirrorSchemas.SetMirror(
+                new Schemas.SetMirror(
                         settings.peer,
                         volumes,
                         settings.pool,
@@ -119,7 +118,7 @@ public final class MirrorCommand {
     }
 
     private static List<String> removed(Connection connection, String name, List<String> kept) {
-        return Stream.of(Views.of(connection.client().get(PATH), MirrorStatus[].class))
+        return Stream.of(ClusterClient.convert(connection.client().get(PATH), MirrorStatus[].class))
                 .filter(mirror -> mirror.name().equals(name))
                 .flatMap(mirror -> mirror.volumes().stream())
                 .filter(volume -> !kept.contains(volume))
@@ -189,7 +188,7 @@ public final class MirrorCommand {
                         .change(
                                 "PUT",
                                 path(name),
-                                new MirrorSchemas.SetMirror(
+                                new Schemas.SetMirror(
                                         null, null, null, null, null, isPaused, null)));
     }
 
@@ -329,7 +328,7 @@ public final class MirrorCommand {
                         .change(
                                 "POST",
                                 path(name) + "/rehearse",
-                                new MirrorSchemas.RehearseMirror(suffix));
+                                new Schemas.RehearseMirror(suffix));
         connection.print(
                 json,
                 () ->

@@ -1,8 +1,8 @@
 package io.ashlar.cli.mirror;
 
-import io.ashlar.api.MirrorSchemas;
-import io.ashlar.api.MirrorSchemas.MirrorStatus;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.MirrorStatus;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
@@ -20,7 +20,7 @@ final class MirrorText {
     private MirrorText() {}
 
     static MirrorStatus parse(JsonNode json) {
-        return Views.of(json, MirrorStatus.class);
+        return ClusterClient.convert(json, MirrorStatus.class);
     }
 
     static String list(JsonNode json) {
@@ -30,7 +30,7 @@ final class MirrorText {
         Table table =
                 new Table("MIRROR", "PEER", "ROLE", "STATE", "LAG", "RPO", "VOLUMES", "TRANSFER");
         StringBuilder problems = new StringBuilder();
-        for (MirrorStatus mirror : Views.of(json, MirrorStatus[].class)) {
+        for (MirrorStatus mirror : ClusterClient.convert(json, MirrorStatus[].class)) {
             table.row(
                     mirror.name(),
                     mirror.peer(),
@@ -160,7 +160,7 @@ final class MirrorText {
                 : seconds < 3 * 3600 ? seconds / 60 + "min" : seconds / 3600 + "h";
     }
 
-    private static @Nullable String percent(MirrorSchemas.@Nullable MirrorProgress progress) {
+    private static @Nullable String percent(Schemas.@Nullable MirrorProgress progress) {
         return progress == null
                 ? null
                 : progress.doneBytes() * 100 / Math.max(1, progress.totalBytes()) + "%";
@@ -171,7 +171,7 @@ final class MirrorText {
             return "there are no peers; start with 'ashlar mirror peer invite'\n";
         }
         Table table = new Table("PEER", "CLUSTER", "ADDRESSES", "INVITED UNTIL");
-        for (MirrorSchemas.MirrorPeer peer : Views.of(json, MirrorSchemas.MirrorPeer[].class)) {
+        for (Schemas.MirrorPeer peer : ClusterClient.convert(json, Schemas.MirrorPeer[].class)) {
             table.row(
                     peer.name(),
                     Objects.toString(peer.cluster(), "not paired"),

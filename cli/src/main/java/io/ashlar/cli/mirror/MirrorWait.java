@@ -1,6 +1,6 @@
 package io.ashlar.cli.mirror;
 
-import io.ashlar.api.MirrorSchemas.MirrorStatus;
+import io.ashlar.api.Schemas.MirrorStatus;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.PolledProgress;

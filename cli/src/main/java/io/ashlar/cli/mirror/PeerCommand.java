@@ -1,8 +1,7 @@
 package io.ashlar.cli.mirror;
 
-import io.ashlar.api.MirrorSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.common.SecretFile;
@@ -32,7 +31,7 @@ final class PeerCommand {
     }
 
     private static String path(String name) {
-        return PATH + "/" + ApiClient.segment(name);
+        return PATH + "/" + ClusterClient.segment(name);
     }
 
     @Command(
@@ -51,9 +50,9 @@ final class PeerCommand {
                         .change(
                                 "POST",
                                 path(name) + "/invitation",
-                                new MirrorSchemas.InvitePeer(addresses.all));
+                                new Schemas.InvitePeer(addresses.all));
         connection.print(
-                json, () -> Views.of(json, MirrorSchemas.PeerInvitation.class).secret() + "\n");
+                json, () -> ClusterClient.convert(json, Schemas.PeerInvitation.class).secret() + "\n");
     }
 
     @Command(name = "add", description = "Pair with the cluster that has printed an invitation.")
@@ -72,7 +71,7 @@ final class PeerCommand {
                         .change(
                                 "PUT",
                                 path(name),
-                                new MirrorSchemas.AddPeer(SecretFile.text(file), addresses.all));
+                                new Schemas.AddPeer(SecretFile.text(file), addresses.all));
         connection.print(
                 json,
                 () ->
@@ -102,7 +101,7 @@ final class PeerCommand {
         JsonNode json =
                 connection
                         .client()
-                        .change("PATCH", path(name), new MirrorSchemas.ChangePeer(addresses));
+                        .change("PATCH", path(name), new Schemas.ChangePeer(addresses));
         connection.print(json, () -> "peer " + name + " changed\n");
     }
 

@@ -1,7 +1,7 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.api.AccessSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Credentials;
 import io.ashlar.cli.common.SecretFile;
 import io.ashlar.security.CertificateAuthority;
@@ -22,18 +22,18 @@ public final class Enrollment {
      */
     public record Result(TlsFiles files, Optional<String> clusterKeys) {}
 
-    private final ApiClient issuer;
+    private final ClusterClient issuer;
 
     /** With the value of {@code --token}: the token, or "-" for standard input. */
     public Enrollment(String option) {
         JoinToken token = JoinToken.parse(option.equals("-") ? SecretFile.text(option) : option);
         var credentials = new Credentials(ClusterTrust.pinned(token.caFingerprint()), token.text());
-        this.issuer = new ApiClient(token.api(), Optional.of(credentials));
+        this.issuer = new ClusterClient(token.api(), Optional.of(credentials));
     }
 
     /** Does not use up the token. */
-    AccessSchemas.JoinOutline outline() {
-        return issuer.get(PATH, AccessSchemas.JoinOutline.class);
+    Schemas.JoinOutline outline() {
+        return issuer.get(PATH, Schemas.JoinOutline.class);
     }
 
     /**
@@ -43,8 +43,8 @@ public final class Enrollment {
      * @param mayReplace whether the id may be in use; the key that it had is then revoked
      */
     public Result redeem(int node, String address, KeyPair keys, boolean mayReplace) {
-        var wanted = new AccessSchemas.Join(node, address, Pem.of(keys.getPublic()), mayReplace);
-        AccessSchemas.Joined joined = issuer.post(PATH, wanted, AccessSchemas.Joined.class);
+        var wanted = new Schemas.Join(node, address, Pem.of(keys.getPublic()), mayReplace);
+        Schemas.Joined joined = issuer.post(PATH, wanted, Schemas.Joined.class);
         var authority =
                 new CertificateAuthority(
                         Pem.certificate(joined.caCertificate()), Pem.privateKey(joined.caKey()));

@@ -1,7 +1,7 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.api.AccessSchemas.JoinOutline;
-import io.ashlar.api.AccessSchemas.RaftMember;
+import io.ashlar.api.Schemas.JoinOutline;
+import io.ashlar.api.Schemas.RaftMember;
 import io.ashlar.cli.common.CliException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,10 +1,9 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.api.AccessSchemas.JoinOutline;
-import io.ashlar.api.AccessSchemas.RaftMember;
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.UpgradeSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.JoinOutline;
+import io.ashlar.api.Schemas.RaftMember;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.Build;
 import io.ashlar.common.DurableFile;
@@ -159,7 +158,7 @@ public final class JoinCommand implements Runnable {
                 other.voters().entrySet().stream()
                         .map(voter -> new RaftMember(voter.getKey(), voter.getValue(), true))
                         .toList();
-        Optional<ClusterSchemas.Status> status =
+        Optional<Schemas.Status> status =
                 status(other, choice.isRejoin() || choice.firstVoter(voters).isEmpty());
         List<RaftMember> nodes =
                 status.stream()
@@ -175,22 +174,22 @@ public final class JoinCommand implements Runnable {
                 nodes,
                 nodes.stream().mapToInt(RaftMember::node).max().orElse(0),
                 status.filter(cluster -> !cluster.pools().isEmpty())
-                        .map(ClusterSchemas.Status::formats)
-                        .map(UpgradeSchemas.Formats::version)
+                        .map(Schemas.Status::formats)
+                        .map(Schemas.Formats::version)
                         .orElse(null),
                 null);
     }
 
     /** Empty if no node answers, and that is acceptable. */
-    private static Optional<ClusterSchemas.Status> status(NodeFile other, boolean isRequired) {
+    private static Optional<Schemas.Status> status(NodeFile other, boolean isRequired) {
         Set<String> urls = new LinkedHashSet<>(List.of(other.api()));
         String port = other.api().substring(other.api().lastIndexOf(':'));
         other.voters().values().forEach(raft -> urls.add(raft.replaceFirst(":[0-9]+$", port)));
-        ClusterSchemas.Status status;
+        Schemas.Status status;
         try {
             status =
-                    new ApiClient(String.join(",", urls))
-                            .get("/v1/status", ClusterSchemas.Status.class);
+                    new ClusterClient(String.join(",", urls))
+                            .get("/v1/status", Schemas.Status.class);
         } catch (CliException e) {
             if (!isRequired) {
                 return Optional.empty();

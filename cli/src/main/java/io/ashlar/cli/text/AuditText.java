@@ -1,7 +1,6 @@
 package io.ashlar.cli.text;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HealthSchemas;
+import io.ashlar.api.Schemas;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,13 +8,13 @@ import java.util.List;
 public final class AuditText {
     private AuditText() {}
 
-    public static String entries(List<ClusterSchemas.Audit> entries) {
+    public static String entries(List<Schemas.Audit> entries) {
         boolean hasTokens = entries.stream().anyMatch(entry -> entry.token() != null);
         Table table =
                 hasTokens
                         ? new Table("TIME", "TOKEN", "USER", "FROM", "NODE", "CHANGE")
                         : new Table("TIME", "USER", "FROM", "NODE", "CHANGE");
-        for (ClusterSchemas.Audit entry : entries) {
+        for (Schemas.Audit entry : entries) {
             List<Object> cells = new ArrayList<>(List.of(entry.time()));
             if (hasTokens) {
                 cells.add(entry.token() == null ? "-" : entry.token());
@@ -32,9 +31,9 @@ public final class AuditText {
         return table.render();
     }
 
-    public static String events(List<HealthSchemas.ClusterEvent> events) {
+    public static String events(List<Schemas.ClusterEvent> events) {
         Table table = new Table("BEGAN", "ENDED", "SEVERITY", "CODE", "EVENT");
-        for (HealthSchemas.ClusterEvent event : events) {
+        for (Schemas.ClusterEvent event : events) {
             table.row(
                     event.began(),
                     event.ended() == null ? "-" : event.ended(),

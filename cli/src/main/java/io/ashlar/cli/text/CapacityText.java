@@ -1,6 +1,6 @@
 package io.ashlar.cli.text;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.ByteSize;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 public final class CapacityText {
     private CapacityText() {}
 
-    public static String all(ClusterSchemas.Capacity capacity) {
+    public static String all(Schemas.Capacity capacity) {
         StringBuilder text = new StringBuilder();
         text.append("capacity  ").append(size(capacity.capacityBytes()));
         text.append(", all copies counted\n");
@@ -28,7 +28,7 @@ public final class CapacityText {
         }
         Table pools =
                 new Table("POOL", "COPIES", "USED ABOUT", "PROMISED", "OF IT TRASH", "CAN TAKE");
-        for (ClusterSchemas.PoolCapacity pool : capacity.pools()) {
+        for (Schemas.PoolCapacity pool : capacity.pools()) {
             pools.row(
                     pool.name(),
                     pool.replicas(),
@@ -38,7 +38,7 @@ public final class CapacityText {
                     size(pool.leftBytes()));
         }
         Table domains = new Table("DOMAIN", "NODES", "CAPACITY", "USED", "PROMISED", "LEFT");
-        for (ClusterSchemas.DomainCapacity domain : capacity.failureDomains()) {
+        for (Schemas.DomainCapacity domain : capacity.failureDomains()) {
             domains.row(
                     domain.name(),
                     domain.nodes().stream().map(String::valueOf).collect(Collectors.joining(" ")),
@@ -54,7 +54,7 @@ public final class CapacityText {
         return text.toString();
     }
 
-    private static String filling(ClusterSchemas.Filling filling) {
+    private static String filling(Schemas.Filling filling) {
         String basis =
                 String.format(
                         Locale.ROOT,
@@ -76,7 +76,7 @@ public final class CapacityText {
                 basis);
     }
 
-    private static String loss(ClusterSchemas.Loss loss) {
+    private static String loss(Schemas.Loss loss) {
         StringBuilder text = new StringBuilder();
         text.append("without node ").append(loss.node()).append('\n');
         text.append("  capacity  ").append(size(loss.capacityBytes())).append('\n');

@@ -1,6 +1,6 @@
 package io.ashlar.cli.text;
 
-import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.cli.common.Connection;
 import java.io.PrintWriter;
 import java.util.Iterator;
@@ -13,7 +13,7 @@ public final class ExtentText {
     private ExtentText() {}
 
     /** Prints one document in every format, shaped like the response for a single page. */
-    public static void print(Connection connection, Iterator<SnapshotSchemas.Extent> extents) {
+    public static void print(Connection connection, Iterator<Schemas.Extent> extents) {
         PrintWriter out = connection.out();
         extents.hasNext(); // fails before anything is printed
         switch (connection.output()) {
@@ -26,7 +26,7 @@ public final class ExtentText {
                 String separator = "";
                 out.print("{\"extents\": [");
                 while (extents.hasNext()) {
-                    SnapshotSchemas.Extent e = extents.next();
+                    Schemas.Extent e = extents.next();
                     out.printf(
                             "%s%n  {\"offset\": %s, \"length\": %s, \"kind\": \"%s\"}",
                             separator, e.offset(), e.length(), e.kind());

@@ -1,13 +1,13 @@
 package io.ashlar.cli.text;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import java.util.Locale;
 
 /** Formats fence certificates. */
 public final class FenceText {
     private FenceText() {}
 
-    public static String proof(VolumeSchemas.FenceProof proof) {
+    public static String proof(Schemas.FenceProof proof) {
         StringBuilder text = new StringBuilder();
         text.append("volume       ").append(proof.volume()).append('\n');
         text.append("nodes asked  ").append(proof.nodes()).append('\n');
@@ -29,7 +29,7 @@ public final class FenceText {
                             "COMMIT MS",
                             "INSTALL MS",
                             "PAUSE MS");
-            for (VolumeSchemas.OwnerChange change : proof.ownerChanges()) {
+            for (Schemas.OwnerChange change : proof.ownerChanges()) {
                 table.row(
                         change.formerEpoch() + " to " + change.accessEpoch(),
                         change.cause().toLowerCase(Locale.ROOT).replace('_', ' '),
@@ -49,7 +49,7 @@ public final class FenceText {
         if (!proof.ingressSwitches().isEmpty()) {
             Table table =
                     new Table("EPOCH", "HOST", "FROM", "TO", "AT", "MARK", "DRAINED", "WAITED MS");
-            for (VolumeSchemas.IngressSwitch change : proof.ingressSwitches()) {
+            for (Schemas.IngressSwitch change : proof.ingressSwitches()) {
                 table.row(
                         change.accessEpoch(),
                         change.host(),

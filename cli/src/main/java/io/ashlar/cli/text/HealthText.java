@@ -1,8 +1,8 @@
 package io.ashlar.cli.text;
 
-import io.ashlar.api.HealthSchemas.Condition;
-import io.ashlar.api.HealthSchemas.HealthReport;
-import io.ashlar.api.HealthSchemas.Mute;
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.api.Schemas.HealthReport;
+import io.ashlar.api.Schemas.Mute;
 import java.util.List;
 
 /** A health report as text. The first line is a summary, for monitoring systems that show one. */

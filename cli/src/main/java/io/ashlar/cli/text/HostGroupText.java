@@ -1,6 +1,6 @@
 package io.ashlar.cli.text;
 
-import io.ashlar.api.HostSchemas;
+import io.ashlar.api.Schemas;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -8,9 +8,9 @@ import java.util.stream.Collectors;
 public final class HostGroupText {
     private HostGroupText() {}
 
-    public static String groups(List<HostSchemas.HostGroup> groups) {
+    public static String groups(List<Schemas.HostGroup> groups) {
         Table table = new Table("GROUP", "HOSTS", "VOLUMES");
-        for (HostSchemas.HostGroup group : groups) {
+        for (Schemas.HostGroup group : groups) {
             table.row(
                     group.name(),
                     group.hosts().size(),
@@ -21,7 +21,7 @@ public final class HostGroupText {
         return table.render();
     }
 
-    public static String group(HostSchemas.HostGroup group) {
+    public static String group(Schemas.HostGroup group) {
         Table hosts = new Table("HOST");
         group.hosts().forEach(host -> hosts.row(host));
         Table volumes = new Table("VOLUME", "LUN");

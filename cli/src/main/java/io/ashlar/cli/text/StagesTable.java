@@ -1,7 +1,7 @@
 package io.ashlar.cli.text;
 
-import io.ashlar.api.StatisticsSchemas;
-import io.ashlar.api.StatisticsSchemas.Stages;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Stages;
 import java.util.List;
 import java.util.Locale;
 
@@ -9,7 +9,7 @@ import java.util.Locale;
 public final class StagesTable {
     private StagesTable() {}
 
-    public static String of(List<StatisticsSchemas.VolumeActivity> volumes) {
+    public static String of(List<Schemas.VolumeActivity> volumes) {
         Table table =
                 new Table(
                         "VOLUME",
@@ -22,7 +22,7 @@ public final class StagesTable {
                         "GROUP",
                         "DEVICE",
                         "COPIES");
-        for (StatisticsSchemas.VolumeActivity volume : volumes) {
+        for (Schemas.VolumeActivity volume : volumes) {
             row(table, volume, "reads", volume.reads());
             row(table, volume, "writes", volume.writes());
         }
@@ -31,9 +31,9 @@ public final class StagesTable {
 
     private static void row(
             Table table,
-            StatisticsSchemas.VolumeActivity volume,
+            Schemas.VolumeActivity volume,
             String kind,
-            StatisticsSchemas.IoActivity done) {
+            Schemas.IoActivity done) {
         Stages stages = done.stages();
         if (stages != null) {
             table.row(

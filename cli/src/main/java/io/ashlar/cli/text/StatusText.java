@@ -1,9 +1,6 @@
 package io.ashlar.cli.text;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HostSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.cli.commands.JobCommand;
 import io.ashlar.cli.commands.QosOptions;
 import io.ashlar.common.ByteSize;
@@ -22,8 +19,8 @@ public final class StatusText {
 
     private StatusText() {}
 
-    public static String status(ClusterSchemas.Status status) {
-        ClusterSchemas.Groups groups = status.placementGroups();
+    public static String status(Schemas.Status status) {
+        Schemas.Groups groups = status.placementGroups();
         StringBuilder text = new StringBuilder();
         text.append("cluster   ").append(status.cluster()).append('\n');
         text.append("health    ").append(word(status.health()));
@@ -68,7 +65,7 @@ public final class StatusText {
         text.append(UpgradeText.summary(status));
         status.warnings()
                 .forEach(warning -> text.append("WARNING   ").append(warning).append('\n'));
-        if (status.health() != ClusterSchemas.Health.HEALTHY || !status.warnings().isEmpty()) {
+        if (status.health() != Schemas.Health.HEALTHY || !status.warnings().isEmpty()) {
             text.append("          'ashlar health' explains the effects and remedies\n");
         }
         if (status.jobs() != null) {
@@ -76,7 +73,7 @@ public final class StatusText {
         }
         text.append('\n');
         text.append(nodes(status.nodes()));
-        for (NodeSchemas.Node node : status.nodes()) {
+        for (Schemas.Node node : status.nodes()) {
             String left = left(node);
             if (!left.isEmpty()) {
                 text.append("\nnode ").append(node.id()).append('\n').append(left);
@@ -88,7 +85,7 @@ public final class StatusText {
         return text.toString();
     }
 
-    private static String copying(ClusterSchemas.@Nullable Copying copying) {
+    private static String copying(Schemas.@Nullable Copying copying) {
         if (copying == null) {
             return "";
         }
@@ -105,16 +102,16 @@ public final class StatusText {
     }
 
     /** All volumes if there are few, otherwise only the unhealthy ones. */
-    private static String atAGlance(List<VolumeSchemas.Volume> volumes) {
+    private static String atAGlance(List<Schemas.Volume> volumes) {
         if (volumes.size() <= VOLUMES_MAX) {
             return volumes(volumes);
         }
-        List<VolumeSchemas.Volume> ailing =
+        List<Schemas.Volume> ailing =
                 volumes.stream()
-                        .filter(volume -> volume.health() != ClusterSchemas.Health.HEALTHY)
-                        .sorted(Comparator.comparing(VolumeSchemas.Volume::health).reversed())
+                        .filter(volume -> volume.health() != Schemas.Health.HEALTHY)
+                        .sorted(Comparator.comparing(Schemas.Volume::health).reversed())
                         .toList();
-        List<VolumeSchemas.Volume> shown = ailing.subList(0, Math.min(ailing.size(), VOLUMES_MAX));
+        List<Schemas.Volume> shown = ailing.subList(0, Math.min(ailing.size(), VOLUMES_MAX));
         return (shown.isEmpty() ? "" : volumes(shown))
                 + volumes.size()
                 + " volumes, "
@@ -123,12 +120,12 @@ public final class StatusText {
     }
 
     /** Shows the file system with the least free space, which fills first. */
-    private static String fileSystems(List<NodeSchemas.Node> nodes) {
-        NodeSchemas.Node where = null;
-        NodeSchemas.Device tightest = null;
+    private static String fileSystems(List<Schemas.Node> nodes) {
+        Schemas.Node where = null;
+        Schemas.Device tightest = null;
         long least = Long.MAX_VALUE;
-        for (NodeSchemas.Node node : nodes) {
-            for (NodeSchemas.Device device : node.devices()) {
+        for (Schemas.Node node : nodes) {
+            for (Schemas.Device device : node.devices()) {
                 Long free = device.fileSystemFreeBytes();
                 if (free != null && free < least) {
                     where = node;
@@ -152,8 +149,8 @@ public final class StatusText {
     }
 
     /** One line for a live display. */
-    public static String line(ClusterSchemas.Status status) {
-        ClusterSchemas.Groups groups = status.placementGroups();
+    public static String line(Schemas.Status status) {
+        Schemas.Groups groups = status.placementGroups();
         String nodes =
                 status.nodes().stream()
                         .map(n -> n.id() + (n.up() ? n.leader() ? " leads" : " up" : " DOWN"))
@@ -169,7 +166,7 @@ public final class StatusText {
                 ByteSize.format(status.space().usedBytes()));
     }
 
-    public static String nodes(List<NodeSchemas.Node> nodes) {
+    public static String nodes(List<Schemas.Node> nodes) {
         Table table =
                 new Table(
                         "NODE",
@@ -183,7 +180,7 @@ public final class StatusText {
                         "VOLUMES",
                         "USED",
                         "CAPACITY");
-        for (NodeSchemas.Node node : nodes) {
+        for (Schemas.Node node : nodes) {
             table.row(
                     node.id(),
                     state(node),
@@ -200,7 +197,7 @@ public final class StatusText {
         return table.render();
     }
 
-    private static String state(NodeSchemas.Node node) {
+    private static String state(Schemas.Node node) {
         if (!node.up()) {
             return "down";
         }
@@ -214,9 +211,9 @@ public final class StatusText {
         return bytes == null ? "-" : ByteSize.format(bytes);
     }
 
-    private static String size(List<NodeSchemas.Device> devices, boolean used) {
+    private static String size(List<Schemas.Device> devices, boolean used) {
         long bytes = 0;
-        for (NodeSchemas.Device device : devices) {
+        for (Schemas.Device device : devices) {
             Long part = used ? device.usedBytes() : device.capacityBytes();
             if (part == null) {
                 return "-";
@@ -226,8 +223,8 @@ public final class StatusText {
         return ByteSize.format(bytes);
     }
 
-    public static String node(NodeSchemas.Node node) {
-        NodeSchemas.Addresses a = node.addresses();
+    public static String node(Schemas.Node node) {
+        Schemas.Addresses a = node.addresses();
         StringBuilder text = new StringBuilder();
         text.append("node         ").append(node.id()).append('\n');
         text.append("state        ").append(state(node)).append('\n');
@@ -256,7 +253,7 @@ public final class StatusText {
         text.append("volumes      owns ").append(node.volumes()).append('\n');
         text.append(left(node)).append('\n');
         Table table = new Table("DEVICE", "USED", "CAPACITY", "FILE SYSTEM USED", "FREE", "STATE");
-        for (NodeSchemas.Device device : node.devices()) {
+        for (Schemas.Device device : node.devices()) {
             table.row(
                     device.id(),
                     size(List.of(device), true),
@@ -268,7 +265,7 @@ public final class StatusText {
         return text.append(table.render()).toString();
     }
 
-    private static String link(NodeSchemas.DataLink link) {
+    private static String link(Schemas.DataLink link) {
         return "to node "
                 + link.to()
                 + ": "
@@ -281,7 +278,7 @@ public final class StatusText {
     /**
      * The groups and volumes that still have to move to or from a node; empty if there are none.
      */
-    public static String left(NodeSchemas.Node node) {
+    public static String left(Schemas.Node node) {
         StringBuilder text = new StringBuilder();
         int coming = node.planned() + node.leaving() - node.replicas();
         if (coming > 0) {
@@ -309,7 +306,7 @@ public final class StatusText {
         return text.toString();
     }
 
-    private static String deviceState(NodeSchemas.Device device) {
+    private static String deviceState(Schemas.Device device) {
         if (device.failure() != null) {
             return "failed: " + device.failure();
         }
@@ -330,10 +327,10 @@ public final class StatusText {
                         : ", " + ByteSize.format(former) + " to move to the new layout");
     }
 
-    public static String volumes(List<VolumeSchemas.Volume> volumes) {
+    public static String volumes(List<Schemas.Volume> volumes) {
         Table table =
                 new Table("VOLUME", "SIZE", "HEALTH", "OWNER", "POOL", "CHUNKS", "ATTACHED BY");
-        for (VolumeSchemas.Volume volume : volumes) {
+        for (Schemas.Volume volume : volumes) {
             table.row(
                     volume.name(),
                     ByteSize.format(volume.bytes()),
@@ -346,7 +343,7 @@ public final class StatusText {
         return table.render();
     }
 
-    private static String attachedBy(VolumeSchemas.Volume volume) {
+    private static String attachedBy(Schemas.Volume volume) {
         if (volume.anyHostLun() != null) {
             return "any host, LUN " + volume.anyHostLun() + mode(volume.anyHostReadOnly(), null);
         }
@@ -354,7 +351,7 @@ public final class StatusText {
         return hosts == 0 ? "nobody" : hosts + (hosts == 1 ? " host" : " hosts");
     }
 
-    public static String volume(VolumeSchemas.Volume volume) {
+    public static String volume(Schemas.Volume volume) {
         StringBuilder text = new StringBuilder();
         text.append("volume       ").append(volume.name()).append('\n');
         text.append("id           ").append(volume.id()).append('\n');
@@ -431,34 +428,34 @@ public final class StatusText {
         if (!volume.mappings().isEmpty()) {
             text.append('\n').append(mappings(volume.mappings()));
         }
-        VolumeSchemas.Reservations reservations = volume.reservations();
+        Schemas.Reservations reservations = volume.reservations();
         if (reservations != null && !reservations.registrants().isEmpty()) {
             text.append('\n').append(registrants(reservations.registrants()));
         }
         return text.toString();
     }
 
-    private static String registrants(List<VolumeSchemas.Registrant> registrants) {
+    private static String registrants(List<Schemas.Registrant> registrants) {
         Table table = new Table("REGISTERED", "BY NODE", "KEY");
         registrants.forEach(each -> table.row(each.initiatorPort(), each.node(), each.key()));
         return table.render();
     }
 
-    private static String reserved(VolumeSchemas.Reservations reservations) {
+    private static String reserved(Schemas.Reservations reservations) {
         if (reservations.legacyNode() != null) {
             return "by a session with node " + reservations.legacyNode() + " (RESERVE)";
         }
         if (reservations.type() == null) {
             return "no";
         }
-        VolumeSchemas.Registrant holder = reservations.holder();
+        Schemas.Registrant holder = reservations.holder();
         return reservations.type()
                 + (holder == null
                         ? ""
                         : ", by " + holder.initiatorPort() + " by node " + holder.node());
     }
 
-    static String mappings(List<HostSchemas.Mapping> mappings) {
+    static String mappings(List<Schemas.Mapping> mappings) {
         Table table = new Table("HOST", "VOLUME", "LUN", "GROUP");
         mappings.forEach(m ->
                 table.row(
@@ -475,7 +472,7 @@ public final class StatusText {
                 + (Boolean.TRUE.equals(exclusive) ? ", exclusive" : "");
     }
 
-    public static String pools(List<VolumeSchemas.Pool> pools) {
+    public static String pools(List<Schemas.Pool> pools) {
         Table table =
                 new Table(
                         "POOL",
@@ -485,7 +482,7 @@ public final class StatusText {
                         "COMPRESSION",
                         "VOLUMES",
                         "LIMITS");
-        for (VolumeSchemas.Pool pool : pools) {
+        for (Schemas.Pool pool : pools) {
             table.row(
                     pool.name(),
                     pool.placementGroups(),
@@ -498,9 +495,9 @@ public final class StatusText {
         return table.render();
     }
 
-    public static String hosts(List<HostSchemas.Host> hosts) {
+    public static String hosts(List<Schemas.Host> hosts) {
         Table table = new Table("HOST", "CHAP", "VOLUMES");
-        for (HostSchemas.Host host : hosts) {
+        for (Schemas.Host host : hosts) {
             table.row(
                     host.name() + (Boolean.TRUE.equals(host.fenced()) ? " (fenced)" : ""),
                     chap(host.chap()),
@@ -516,7 +513,7 @@ public final class StatusText {
         return table.render();
     }
 
-    public static String host(HostSchemas.Host host) {
+    public static String host(Schemas.Host host) {
         return "host  "
                 + host.name()
                 + (host.project() == null ? "" : ", in project " + host.project())
@@ -533,9 +530,9 @@ public final class StatusText {
                 + mappings(host.mappings());
     }
 
-    private static String nvmeKeys(HostSchemas.Host host) {
+    private static String nvmeKeys(Schemas.Host host) {
         List<String> keys = new ArrayList<>();
-        if (host.dhchap() != null && host.dhchap() != HostSchemas.Chap.NONE) {
+        if (host.dhchap() != null && host.dhchap() != Schemas.Chap.NONE) {
             keys.add(chap(host.dhchap()) + " DH-HMAC-CHAP");
         }
         if (Boolean.TRUE.equals(host.tls())) {
@@ -544,7 +541,7 @@ public final class StatusText {
         return keys.isEmpty() ? "" : "\nkeys  " + String.join(", ", keys);
     }
 
-    private static String chap(HostSchemas.@Nullable Chap chap) {
+    private static String chap(Schemas.@Nullable Chap chap) {
         return switch (chap) {
             case null -> "unknown";
             case NONE -> "none";
@@ -553,7 +550,7 @@ public final class StatusText {
         };
     }
 
-    static String word(ClusterSchemas.@Nullable Health health) {
+    static String word(Schemas.@Nullable Health health) {
         return health == null ? "unknown" : health.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -1,8 +1,6 @@
 package io.ashlar.cli.text;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.UpgradeSchemas;
+import io.ashlar.api.Schemas;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,14 +12,14 @@ public final class UpgradeText {
     private UpgradeText() {}
 
     /** The lines of {@code ashlar status}: the active version, then the nodes of each build. */
-    static String summary(ClusterSchemas.Status status) {
-        UpgradeSchemas.Formats formats = status.formats();
+    static String summary(Schemas.Status status) {
+        Schemas.Formats formats = status.formats();
         if (formats == null) {
             return "";
         }
         Map<String, List<Integer>> byBuild = new LinkedHashMap<>();
-        for (NodeSchemas.Node node : status.nodes()) {
-            UpgradeSchemas.Build build = node.build();
+        for (Schemas.Node node : status.nodes()) {
+            Schemas.Build build = node.build();
             String name =
                     build == null
                             ? "an earlier release"
@@ -34,10 +32,10 @@ public final class UpgradeText {
         return text.toString();
     }
 
-    public static String status(UpgradeSchemas.Upgrade upgrade) {
+    public static String status(Schemas.Upgrade upgrade) {
         Table table = new Table("NODE", "STATE", "SOFTWARE", "FORMATS");
-        for (UpgradeSchemas.NodeBuild node : upgrade.nodes()) {
-            UpgradeSchemas.Build build = node.build();
+        for (Schemas.NodeBuild node : upgrade.nodes()) {
+            Schemas.Build build = node.build();
             table.row(
                     node.node(),
                     node.up() ? "up" : "down",
@@ -47,13 +45,13 @@ public final class UpgradeText {
         return active(upgrade.formats()) + "upgrade   " + phase(upgrade) + "\n\n" + table.render();
     }
 
-    public static String finalized(UpgradeSchemas.Finalized done) {
+    public static String finalized(Schemas.Finalized done) {
         return "format version "
                 + done.active()
                 + (done.active() == done.previous() ? " was active already\n" : " is now active\n");
     }
 
-    private static String phase(UpgradeSchemas.Upgrade upgrade) {
+    private static String phase(Schemas.Upgrade upgrade) {
         String newest = "format version " + upgrade.newestFormat();
         return switch (upgrade.phase()) {
             case CURRENT -> "none in progress";
@@ -69,7 +67,7 @@ public final class UpgradeText {
         };
     }
 
-    private static String active(UpgradeSchemas.Formats formats) {
+    private static String active(Schemas.Formats formats) {
         return "formats   version %s (wire %s, state %s, device %s)"
                         .formatted(
                                 formats.version(),
@@ -79,7 +77,7 @@ public final class UpgradeText {
                 + "\n";
     }
 
-    private static String range(UpgradeSchemas.Build build) {
+    private static String range(Schemas.Build build) {
         return build.oldestFormat() == build.newestFormat()
                 ? Integer.toString(build.newestFormat())
                 : build.oldestFormat() + " to " + build.newestFormat();

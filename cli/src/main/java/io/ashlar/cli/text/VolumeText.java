@@ -1,8 +1,6 @@
 package io.ashlar.cli.text;
 
-import io.ashlar.api.HostSchemas;
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.common.ByteSize;
 import java.util.List;
@@ -18,7 +16,7 @@ public final class VolumeText {
     private VolumeText() {}
 
     /** {@code key=value} with blanks between; a dash if there are none. */
-    public static String labels(VolumeSchemas.Volume volume) {
+    public static String labels(Schemas.Volume volume) {
         return volume.labels() == null ? "-" : labels(volume.labels());
     }
 
@@ -31,12 +29,12 @@ public final class VolumeText {
     }
 
     /** The clause "; it is mapped to ..."; empty if the volume is not mapped. */
-    public static String seenBy(VolumeSchemas.Volume volume) {
+    public static String seenBy(Schemas.Volume volume) {
         TreeSet<String> who = new TreeSet<>();
         if (volume.anyHostLun() != null) {
             who.add("every host");
         }
-        for (HostSchemas.Mapping mapping : volume.mappings()) {
+        for (Schemas.Mapping mapping : volume.mappings()) {
             who.add(
                     mapping.group() == null
                             ? "host " + mapping.host()
@@ -50,9 +48,9 @@ public final class VolumeText {
         return "; it is mapped to " + named + (more > 0 ? " and " + more + " more" : "");
     }
 
-    public static String snapshots(List<SnapshotSchemas.Snapshot> snapshots) {
+    public static String snapshots(List<Schemas.Snapshot> snapshots) {
         Table table = new Table("SNAPSHOT", "SIZE", "OWN", "TAKEN", "PROTECTED", "CLONES");
-        for (SnapshotSchemas.Snapshot snapshot : snapshots) {
+        for (Schemas.Snapshot snapshot : snapshots) {
             table.row(
                     snapshot.volume() + "@" + snapshot.name(),
                     ByteSize.format(snapshot.bytes()),
@@ -64,9 +62,9 @@ public final class VolumeText {
         return table.render();
     }
 
-    public static String schedules(List<SnapshotSchemas.Schedule> schedules) {
+    public static String schedules(List<Schemas.Schedule> schedules) {
         Table table = new Table("SCHEDULE", "VOLUMES", "EVERY", "AT", "KEEPS", "NEXT");
-        for (SnapshotSchemas.Schedule schedule : schedules) {
+        for (Schemas.Schedule schedule : schedules) {
             table.row(
                     schedule.name(),
                     schedule.volumes().isEmpty() ? "-" : String.join(" ", schedule.volumes()),
@@ -78,9 +76,9 @@ public final class VolumeText {
         return table.render();
     }
 
-    public static String deleted(List<VolumeSchemas.DeletedVolume> volumes) {
+    public static String deleted(List<Schemas.DeletedVolume> volumes) {
         Table table = new Table("VOLUME", "FORMER NAME", "POOL", "DELETED", "SNAPSHOTS", "CLONES");
-        for (VolumeSchemas.DeletedVolume volume : volumes) {
+        for (Schemas.DeletedVolume volume : volumes) {
             table.row(
                     "id:" + volume.identity(),
                     volume.name(),
@@ -92,9 +90,9 @@ public final class VolumeText {
         return table.render();
     }
 
-    public static String trash(List<VolumeSchemas.TrashedVolume> volumes) {
+    public static String trash(List<Schemas.TrashedVolume> volumes) {
         Table table = new Table("ID", "VOLUME", "SIZE", "POOL", "LABELS", "DELETED", "KEPT UNTIL");
-        for (VolumeSchemas.TrashedVolume volume : volumes) {
+        for (Schemas.TrashedVolume volume : volumes) {
             table.row(
                     volume.id(),
                     volume.name(),

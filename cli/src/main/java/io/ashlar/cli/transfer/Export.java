@@ -1,10 +1,8 @@
 package io.ashlar.cli.transfer;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.RetryingClient;
-import io.ashlar.cli.client.Views;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.OutputFiles;
 import io.ashlar.cli.common.PrivateFile;
@@ -85,7 +83,7 @@ final class Export {
         }
     }
 
-    private final ApiClient client;
+    private final ClusterClient client;
     private final RetryingClient retrying;
     private final PrintWriter err;
     private final String volume;
@@ -94,8 +92,8 @@ final class Export {
     private final Format format;
     private final boolean resume;
     private final boolean clear;
-    private SnapshotSchemas.@Nullable Snapshot older;
-    private VolumeSchemas.@Nullable Volume source;
+    private Schemas.@Nullable Snapshot older;
+    private Schemas.@Nullable Volume source;
 
     /**
      * @param what VOLUME or VOLUME@SNAPSHOT
@@ -103,7 +101,7 @@ final class Export {
      * @param clear whether to export an encrypted volume unencrypted
      */
     Export(
-            ApiClient client,
+            ClusterClient client,
             PrintWriter err,
             String what,
             @Nullable String from,
@@ -131,8 +129,8 @@ final class Export {
             Runtime.getRuntime().addShutdownHook(atEnd);
         }
         try {
-            SnapshotSchemas.Snapshot seen =
-                    retrying.get(snapshot.path(), SnapshotSchemas.Snapshot.class);
+            Schemas.Snapshot seen =
+                    retrying.get(snapshot.path(), Schemas.Snapshot.class);
             tellIfInClear("standard output");
             OutputStream out = new BufferedOutputStream(pipe, 1 << 16);
             ExportSink sink =
@@ -193,7 +191,7 @@ final class Export {
         Runtime.getRuntime().addShutdownHook(atEnd);
         try {
             JsonNode json = retrying.get(snapshot.path());
-            SnapshotSchemas.Snapshot seen = Views.of(json, SnapshotSchemas.Snapshot.class);
+            Schemas.Snapshot seen = ClusterClient.convert(json, Schemas.Snapshot.class);
             tellIfInClear(file.toString());
             String summary = "it was all there";
             if (begun == null || !begun.isWhole()) {
@@ -222,7 +220,7 @@ final class Export {
     private void checkSame(Path part, Begun begun, SnapshotName snapshot) {
         String why;
         try {
-            if (retrying.get(snapshot.path(), SnapshotSchemas.Snapshot.class)
+            if (retrying.get(snapshot.path(), Schemas.Snapshot.class)
                     .id()
                     .equals(begun.id())) {
                 return;
@@ -287,11 +285,11 @@ final class Export {
     }
 
     /** Names snapshots by id, because a name can be reused meanwhile. */
-    private String copy(SnapshotSchemas.Snapshot seen, ExportSink sink, long start)
+    private String copy(Schemas.Snapshot seen, ExportSink sink, long start)
             throws IOException {
         Progress progress = new Progress(err, start, seen.bytes());
         SnapshotName snapshot = new SnapshotName(volume, seen.id().toString());
-        SnapshotSchemas.Snapshot older = older();
+        Schemas.Snapshot older = older();
         try {
             if (start < seen.bytes()) {
                 new SnapshotReader(retrying, snapshot, sink, progress)
@@ -309,7 +307,7 @@ final class Export {
     // ---- files
 
     private ExportSink open(
-            Path part, @Nullable Begun begun, SnapshotSchemas.Snapshot seen, boolean isOwn)
+            Path part, @Nullable Begun begun, Schemas.Snapshot seen, boolean isOwn)
             throws IOException {
         if (format != Format.stream) {
             long position = begun == null ? 0 : begun.position();
@@ -387,7 +385,7 @@ final class Export {
                 return null;
             }
             StreamHeader header = reader.header();
-            Optional<UUID> base = Optional.ofNullable(older()).map(SnapshotSchemas.Snapshot::id);
+            Optional<UUID> base = Optional.ofNullable(older()).map(Schemas.Snapshot::id);
             if (!header.base().map(StreamHeader.Snapshot::id).equals(base)) {
                 throw damaged(part, "it has another --from");
             }
@@ -425,11 +423,11 @@ final class Export {
 
     // ---- snapshots
 
-    private VolumeSchemas.Volume source() {
+    private Schemas.Volume source() {
         if (source == null) {
             source =
                     retrying.get(
-                            "/v1/volumes/" + ApiClient.segment(volume), VolumeSchemas.Volume.class);
+                            "/v1/volumes/" + ClusterClient.segment(volume), Schemas.Volume.class);
         }
         return source;
     }
@@ -452,7 +450,7 @@ final class Export {
     }
 
     /** The stream's header; the stream is encrypted if the volume is. */
-    private Opening opening(SnapshotSchemas.Snapshot seen) {
+    private Opening opening(Schemas.Snapshot seen) {
         Optional<StreamKey> key =
                 clear || !isEncrypted() ? Optional.empty() : Optional.of(StreamKeys.create(client));
         Optional<StreamHeader.Snapshot> base =
@@ -472,11 +470,11 @@ final class Export {
     }
 
     /** The base snapshot; null for a full export. */
-    private SnapshotSchemas.@Nullable Snapshot older() {
+    private Schemas.@Nullable Snapshot older() {
         if (from != null && older == null) {
             older =
                     retrying.get(
-                            new SnapshotName(volume, from).path(), SnapshotSchemas.Snapshot.class);
+                            new SnapshotName(volume, from).path(), Schemas.Snapshot.class);
         }
         return older;
     }
@@ -486,7 +484,7 @@ final class Export {
         client.change(
                 "POST",
                 "/v1/snapshots",
-                new SnapshotSchemas.CreateSnapshot(List.of(volume), name, null, null));
+                new Schemas.CreateSnapshot(List.of(volume), name, null, null));
         return new SnapshotName(volume, name);
     }
 

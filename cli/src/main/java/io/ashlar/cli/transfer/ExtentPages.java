@@ -1,7 +1,7 @@
 package io.ashlar.cli.transfer;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.common.SnapshotName;
 import java.util.Iterator;
@@ -10,10 +10,10 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /** Iterates over a snapshot's allocated or changed extents, fetching them page by page. */
-public final class ExtentPages implements Iterator<SnapshotSchemas.Extent> {
+public final class ExtentPages implements Iterator<Schemas.Extent> {
     private final RetryingClient client;
     private final String path;
-    private Iterator<SnapshotSchemas.Extent> page = List.<SnapshotSchemas.Extent>of().iterator();
+    private Iterator<Schemas.Extent> page = List.<Schemas.Extent>of().iterator();
     private @Nullable Long next;
 
     /**
@@ -26,7 +26,7 @@ public final class ExtentPages implements Iterator<SnapshotSchemas.Extent> {
         this.path =
                 snapshot.path()
                         + "/extents?"
-                        + (from == null ? "" : "from=" + ApiClient.segment(from) + "&")
+                        + (from == null ? "" : "from=" + ClusterClient.segment(from) + "&")
                         + "offset=";
         this.next = offset;
     }
@@ -34,7 +34,7 @@ public final class ExtentPages implements Iterator<SnapshotSchemas.Extent> {
     @Override
     public boolean hasNext() {
         while (!page.hasNext() && next != null) {
-            SnapshotSchemas.Extents answer = client.get(path + next, SnapshotSchemas.Extents.class);
+            Schemas.Extents answer = client.get(path + next, Schemas.Extents.class);
             page = answer.extents().iterator();
             next = answer.next();
         }
@@ -42,7 +42,7 @@ public final class ExtentPages implements Iterator<SnapshotSchemas.Extent> {
     }
 
     @Override
-    public SnapshotSchemas.Extent next() {
+    public Schemas.Extent next() {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }

@@ -1,9 +1,7 @@
 package io.ashlar.cli.transfer;
 
-import io.ashlar.api.HostSchemas;
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.text.Progress;
@@ -70,13 +68,13 @@ final class Import {
      */
     record Result(JsonNode answer, String text) {}
 
-    private final ApiClient client;
+    private final ClusterClient client;
     private final PrintWriter err;
     private final Confirmation confirmation;
     private final Wanted wanted;
     private final ImportTarget target;
 
-    Import(ApiClient client, PrintWriter err, Confirmation confirmation, Wanted wanted) {
+    Import(ClusterClient client, PrintWriter err, Confirmation confirmation, Wanted wanted) {
         this.client = client;
         this.err = err;
         this.confirmation = confirmation;
@@ -164,7 +162,7 @@ final class Import {
             encrypted = true;
         }
         var request =
-                new SnapshotSchemas.BeginImport(
+                new Schemas.BeginImport(
                         streamId(header),
                         header.volumeBytes(),
                         header.logicalBlockBytes(),
@@ -179,7 +177,7 @@ final class Import {
         if (header.base().isPresent()) {
             askForHosts();
         }
-        SnapshotSchemas.Import begun = target.begin(request);
+        Schemas.Import begun = target.begin(request);
         Thread atEnd = ImportTarget.atShutdown(target::printResumeHint);
         Progress progress = new Progress(err, begun.position(), header.volumeBytes());
         try (VolumeWriter writer = target.writer(begun, progress)) {
@@ -217,7 +215,7 @@ final class Import {
             Runtime.getRuntime().removeShutdownHook(atEnd);
         }
         return target.finish(
-                new SnapshotSchemas.FinishImport(
+                new Schemas.FinishImport(
                         begun.stream(), header.snapshot().name(), header.snapshot().id()),
                 name,
                 progress.end());
@@ -259,7 +257,7 @@ final class Import {
         if (confirmation.isDryRun()) {
             return target.tried(request);
         }
-        SnapshotSchemas.Import begun = target.begin(request);
+        Schemas.Import begun = target.begin(request);
         Thread atEnd = ImportTarget.atShutdown(target::printResumeHint);
         Progress progress = new Progress(err, begun.position(), whole);
         try (InputStream in = open(contents, begun);
@@ -279,13 +277,13 @@ final class Import {
             Runtime.getRuntime().removeShutdownHook(atEnd);
         }
         return target.finish(
-                new SnapshotSchemas.FinishImport(begun.stream(), null, null),
+                new Schemas.FinishImport(begun.stream(), null, null),
                 contents.name(),
                 progress.end());
     }
 
     /** An unreadable source cancels a new import, so that no partial volume remains. */
-    private static InputStream open(RawSource contents, SnapshotSchemas.Import begun)
+    private static InputStream open(RawSource contents, Schemas.Import begun)
             throws IOException {
         try {
             return contents.opener().open();
@@ -387,15 +385,15 @@ final class Import {
      * import.
      */
     private void askForHosts() {
-        String shown = "/v1/volumes/" + ApiClient.segment(wanted.volume());
-        VolumeSchemas.Volume volume = client.get(shown, VolumeSchemas.Volume.class);
+        String shown = "/v1/volumes/" + ClusterClient.segment(wanted.volume());
+        Schemas.Volume volume = client.get(shown, Schemas.Volume.class);
         boolean isSeen = volume.anyHostLun() != null || !volume.mappings().isEmpty();
         if (isSeen && volume.imported() == null) {
             String hosts =
                     volume.anyHostLun() != null
                             ? "any host"
                             : volume.mappings().stream()
-                                    .map(HostSchemas.Mapping::host)
+                                    .map(Schemas.Mapping::host)
                                     .collect(Collectors.joining(", "));
             String what =
                     "keep the hosts of volume %s (%s) from using it until the import is over"

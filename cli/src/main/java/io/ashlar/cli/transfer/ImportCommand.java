@@ -1,7 +1,7 @@
 package io.ashlar.cli.transfer;
 
-import io.ashlar.api.VolumeSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
@@ -141,9 +141,9 @@ public final class ImportCommand implements Runnable {
     }
 
     private void cancelImport(String name) {
-        ApiClient client = connection.client();
-        String path = "/v1/volumes/" + ApiClient.segment(name);
-        VolumeSchemas.Volume seen = client.get(path, VolumeSchemas.Volume.class);
+        ClusterClient client = connection.client();
+        String path = "/v1/volumes/" + ClusterClient.segment(name);
+        Schemas.Volume seen = client.get(path, Schemas.Volume.class);
         Long position = seen.imported();
         if (position == null) {
             throw CliException.failed(
@@ -152,7 +152,7 @@ public final class ImportCommand implements Runnable {
                             + "; 'ashlar volume show' shows imports");
         }
         // A volume that existed before the import has its base snapshot.
-        boolean isNew = client.get("/v1/snapshots?volume=" + ApiClient.segment(name)).isEmpty();
+        boolean isNew = client.get("/v1/snapshots?volume=" + ClusterClient.segment(name)).isEmpty();
         String what =
                 "cancel the import into volume %s, which has reached %s of %s%s"
                         .formatted(

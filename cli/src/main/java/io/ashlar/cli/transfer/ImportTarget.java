@@ -1,9 +1,8 @@
 package io.ashlar.cli.transfer;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.RetryingClient;
-import io.ashlar.cli.client.Views;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.text.Progress;
@@ -15,16 +14,16 @@ import tools.jackson.databind.JsonNode;
 
 /** The API calls that begin, finish and cancel the import into one volume. */
 final class ImportTarget {
-    private final ApiClient client;
+    private final ClusterClient client;
     private final PrintWriter err;
     private final String volume;
     private final String path;
 
-    ImportTarget(ApiClient client, PrintWriter err, String volume) {
+    ImportTarget(ClusterClient client, PrintWriter err, String volume) {
         this.client = client;
         this.err = err;
         this.volume = volume;
-        this.path = "/v1/volumes/" + ApiClient.segment(volume) + "/import";
+        this.path = "/v1/volumes/" + ClusterClient.segment(volume) + "/import";
     }
 
     static long wholeBlocks(long bytes) {
@@ -36,12 +35,12 @@ final class ImportTarget {
      *
      * @param fingerprint identifies the contents on a resume
      */
-    static SnapshotSchemas.BeginImport newVolume(
+    static Schemas.BeginImport newVolume(
             Import.Wanted wanted, long bytes, String fingerprint) {
         UUID stream =
                 UUID.nameUUIDFromBytes(
                         ("raw/" + bytes + "/" + fingerprint).getBytes(StandardCharsets.UTF_8));
-        return new SnapshotSchemas.BeginImport(
+        return new Schemas.BeginImport(
                 stream,
                 bytes,
                 null,
@@ -60,7 +59,7 @@ final class ImportTarget {
     }
 
     /** A dry run: checks the start of the import, not its data. */
-    Import.Result tried(SnapshotSchemas.BeginImport request) {
+    Import.Result tried(Schemas.BeginImport request) {
         JsonNode answer = client.change("POST", path + "?dryRun=true", request);
         String what =
                 request.base() == null
@@ -73,16 +72,16 @@ final class ImportTarget {
     }
 
     /** Repeats the request until the volume is ready; an increment's base is compared first. */
-    SnapshotSchemas.Import begin(SnapshotSchemas.BeginImport first) {
-        SnapshotSchemas.BeginImport request = first;
+    Schemas.Import begin(Schemas.BeginImport first) {
+        Schemas.BeginImport request = first;
         while (true) {
-            SnapshotSchemas.Import begun =
-                    Views.of(client.change("POST", path, request), SnapshotSchemas.Import.class);
+            Schemas.Import begun =
+                    ClusterClient.convert(client.change("POST", path, request), Schemas.Import.class);
             if (begun.isReady()) {
                 return begun;
             }
             request =
-                    new SnapshotSchemas.BeginImport(
+                    new Schemas.BeginImport(
                             first.stream(),
                             first.bytes(),
                             first.logicalBlockBytes(),
@@ -94,14 +93,14 @@ final class ImportTarget {
         }
     }
 
-    VolumeWriter writer(SnapshotSchemas.Import begun, Progress progress) {
+    VolumeWriter writer(Schemas.Import begun, Progress progress) {
         return new VolumeWriter(new RetryingClient(client), path, begun, progress);
     }
 
     /**
      * @param name the source, for the summary
      */
-    Import.Result finish(SnapshotSchemas.FinishImport request, String name, String summary) {
+    Import.Result finish(Schemas.FinishImport request, String name, String summary) {
         return new Import.Result(
                 client.change("POST", path + "/finish", request),
                 "volume %s has what %s brought: %s%n".formatted(volume, name, summary));

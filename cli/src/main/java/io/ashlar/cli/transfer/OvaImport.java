@@ -1,7 +1,7 @@
 package io.ashlar.cli.transfer;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.cli.client.ApiClient;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.Progress;
 import io.ashlar.common.Reason;
@@ -33,7 +33,7 @@ final class OvaImport {
     private record Written(
             OvfDescriptor.Disk disk, ImportTarget target, UUID stream, String summary) {}
 
-    private final ApiClient client;
+    private final ClusterClient client;
     private final PrintWriter err;
     private final Import.Wanted wanted;
     private final String name;
@@ -51,7 +51,7 @@ final class OvaImport {
      * @param name the archive, for messages
      */
     OvaImport(
-            ApiClient client,
+            ClusterClient client,
             PrintWriter err,
             Import.Wanted wanted,
             String name,
@@ -167,7 +167,7 @@ final class OvaImport {
     private void write(OvfDescriptor.Disk disk, @Nullable DiskReader reader) throws IOException {
         long bytes = volumeBytes(disk, reader == null ? 0 : reader.bytes());
         ImportTarget target = target(disk);
-        SnapshotSchemas.Import begun = target.begin(request(disk, bytes));
+        Schemas.Import begun = target.begin(request(disk, bytes));
         pending.put(disk.number(), target);
         Progress progress = new Progress(err, begun.position(), bytes);
         String summary;
@@ -208,7 +208,7 @@ final class OvaImport {
         return new ImportTarget(client, err, wanted.volume() + suffix);
     }
 
-    private SnapshotSchemas.BeginImport request(OvfDescriptor.Disk disk, long bytes) {
+    private Schemas.BeginImport request(OvfDescriptor.Disk disk, long bytes) {
         return ImportTarget.newVolume(wanted, bytes, fingerprint + "/disk/" + disk.number());
     }
 
@@ -219,7 +219,7 @@ final class OvaImport {
             results.add(
                     each.target()
                             .finish(
-                                    new SnapshotSchemas.FinishImport(each.stream(), null, null),
+                                    new Schemas.FinishImport(each.stream(), null, null),
                                     "disk " + each.disk().number() + " of " + name,
                                     each.summary()));
             pending.remove(each.disk().number());

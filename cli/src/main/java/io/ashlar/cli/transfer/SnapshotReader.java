@@ -1,6 +1,6 @@
 package io.ashlar.cli.transfer;
 
-import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.SnapshotName;
@@ -55,7 +55,7 @@ final class SnapshotReader {
             Deque<Piece> ahead = new ArrayDeque<>();
             ExtentPages extents = new ExtentPages(client, snapshot, from, offset);
             while (extents.hasNext()) {
-                SnapshotSchemas.Extent extent = extents.next();
+                Schemas.Extent extent = extents.next();
                 boolean isZero = extent.kind().equals("zero");
                 long end = extent.offset() + extent.length();
                 for (long at = extent.offset(); at < end; ) {

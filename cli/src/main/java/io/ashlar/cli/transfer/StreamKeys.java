@@ -1,8 +1,7 @@
 package io.ashlar.cli.transfer;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.Views;
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Secret;
 import io.ashlar.common.crypt.KeyId;
@@ -16,11 +15,11 @@ import java.util.Base64;
 final class StreamKeys {
     private StreamKeys() {}
 
-    static StreamKey create(ApiClient client) {
-        ClusterSchemas.StreamKey made =
-                Views.of(
+    static StreamKey create(ClusterClient client) {
+        Schemas.StreamKey made =
+                ClusterClient.convert(
                         client.change("POST", "/v1/stream-keys", null),
-                        ClusterSchemas.StreamKey.class);
+                        Schemas.StreamKey.class);
         KeyId id = new KeyId(Long.parseUnsignedLong(made.key(), 16));
         Payload box = Payload.of(Base64.getDecoder().decode(made.sealed()));
         return new StreamKey(secret(made), new Sealed(id, box));
@@ -29,18 +28,18 @@ final class StreamKeys {
     /**
      * @throws io.ashlar.cli.common.CliException naming the cluster key, if the node lacks it
      */
-    static Secret open(ApiClient client, Sealed sealed) {
+    static Secret open(ClusterClient client, Sealed sealed) {
         var request =
-                new ClusterSchemas.OpenStreamKey(
+                new Schemas.OpenStreamKey(
                         sealed.key().toString(),
                         Base64.getEncoder().encodeToString(sealed.box().toByteArray()));
         return secret(
-                Views.of(
+                ClusterClient.convert(
                         client.change("POST", "/v1/stream-keys/open", request),
-                        ClusterSchemas.StreamKey.class));
+                        Schemas.StreamKey.class));
     }
 
-    private static Secret secret(ClusterSchemas.StreamKey answer) {
+    private static Secret secret(Schemas.StreamKey answer) {
         return Secret.of(Base64.getDecoder().decode(answer.secret()));
     }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.cli.transfer;
 
-import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.Progress;
@@ -38,7 +38,7 @@ final class VolumeWriter implements AutoCloseable {
     private long notedNanos = System.nanoTime() - NOTE.toNanos();
 
     VolumeWriter(
-            RetryingClient client, String path, SnapshotSchemas.Import begun, Progress progress) {
+            RetryingClient client, String path, Schemas.Import begun, Progress progress) {
         this.client = client;
         this.path = path;
         this.stream = "?stream=" + begun.stream();

@@ -1,7 +1,7 @@
 package io.ashlar.control.access;
 
-import io.ashlar.api.AccessSchemas;
-import io.ashlar.api.AccessSchemas.RaftMember;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.RaftMember;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
@@ -52,12 +52,12 @@ public final class JoinOperations {
         this.tokens = tokens;
     }
 
-    public AccessSchemas.JoinOutline outline(Caller caller) {
+    public Schemas.JoinOutline outline(Caller caller) {
         ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);
         tokens.check(joinTokenOf(caller));
         ControlState state = state();
         Set<NodeId> voters = local.voters();
-        return new AccessSchemas.JoinOutline(
+        return new Schemas.JoinOutline(
                 secure.cluster(),
                 state.isFounded(),
                 secure.firstVoters().stream()
@@ -87,7 +87,7 @@ public final class JoinOperations {
         joinTokenOf(caller);
     }
 
-    public AccessSchemas.Joined join(AccessSchemas.Join wanted, Caller caller) {
+    public Schemas.Joined join(Schemas.Join wanted, Caller caller) {
         ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);
         String hash = joinTokenOf(caller);
 
@@ -108,7 +108,7 @@ public final class JoinOperations {
                             caller.address(),
                             id,
                             caller.token());
-                    return new AccessSchemas.Joined(
+                    return new Schemas.Joined(
                             Pem.of(issued),
                             Pem.of(ca.certificate()),
                             Pem.of(ca.key()),
@@ -125,7 +125,7 @@ public final class JoinOperations {
     }
 
     private static CertificateAuthority.Subject subject(
-            ApiSecurity secure, AccessSchemas.Join wanted) {
+            ApiSecurity secure, Schemas.Join wanted) {
         Integer node = wanted.node();
         String address = wanted.address();
         String publicKey = wanted.publicKey();

@@ -1,8 +1,8 @@
 package io.ashlar.control.access;
 
-import io.ashlar.api.AccessSchemas;
-import io.ashlar.api.AccessSchemas.IssuedJoinToken;
-import io.ashlar.api.AccessSchemas.JoinTokenList;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.IssuedJoinToken;
+import io.ashlar.api.Schemas.JoinTokenList;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
@@ -46,7 +46,7 @@ public final class JoinTokenOperations {
         this.tokens = tokens;
     }
 
-    public AccessSchemas.NewJoinToken create(@Nullable Long seconds, Caller caller) {
+    public Schemas.NewJoinToken create(@Nullable Long seconds, Caller caller) {
         ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);
         Duration lifetime =
                 seconds == null
@@ -56,7 +56,7 @@ public final class JoinTokenOperations {
         String text = JoinToken.create(api, secure.caFingerprint()).text();
         IssuedJoinToken issued = tokens.add(Secrets.hash(text), caller, lifetime);
 
-        return new AccessSchemas.NewJoinToken(text, issued.expires(), issued.id());
+        return new Schemas.NewJoinToken(text, issued.expires(), issued.id());
     }
 
     public JoinTokenList listLocal() {

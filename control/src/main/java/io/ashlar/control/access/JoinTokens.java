@@ -1,6 +1,6 @@
 package io.ashlar.control.access;
 
-import io.ashlar.api.AccessSchemas.IssuedJoinToken;
+import io.ashlar.api.Schemas.IssuedJoinToken;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;

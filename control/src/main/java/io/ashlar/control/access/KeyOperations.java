@@ -1,7 +1,6 @@
 package io.ashlar.control.access;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.Payload;
@@ -56,9 +55,9 @@ public final class KeyOperations {
     }
 
     /** The keys that are in use or present on any node; this node's newest key is last. */
-    public List<ClusterSchemas.Key> list() {
+    public List<Schemas.Key> list() {
         ControlState state = control.current();
-        Map<NodeId, NodeSchemas.Local> answers = cluster.answers(state);
+        Map<NodeId, Schemas.Local> answers = cluster.answers(state);
         Set<String> ids = new LinkedHashSet<>();
         state.hosts()
                 .values()
@@ -79,9 +78,9 @@ public final class KeyOperations {
         return ids.stream().map(id -> view(id, state, answers)).toList();
     }
 
-    private static ClusterSchemas.Key view(
-            String id, ControlState state, Map<NodeId, NodeSchemas.Local> answers) {
-        return new ClusterSchemas.Key(
+    private static Schemas.Key view(
+            String id, ControlState state, Map<NodeId, Schemas.Local> answers) {
+        return new Schemas.Key(
                 id,
                 answers.entrySet().stream()
                         .filter(answer -> ids(answer.getValue()).contains(id))
@@ -111,7 +110,7 @@ public final class KeyOperations {
         return host.sealed().map(SealedChap::initiator).map(Sealed::key);
     }
 
-    static List<String> ids(NodeSchemas.Local answer) {
+    static List<String> ids(Schemas.Local answer) {
         return answer.keys() == null ? List.of() : answer.keys().ids();
     }
 
@@ -150,7 +149,7 @@ public final class KeyOperations {
     }
 
     /** Creates the key for an encrypted stream; other nodes can unwrap it too. */
-    public ClusterSchemas.StreamKey makeStreamKey() {
+    public Schemas.StreamKey makeStreamKey() {
         String project = ProjectContext.project();
         return view(
                 project.isEmpty()
@@ -159,8 +158,8 @@ public final class KeyOperations {
     }
 
     /** Unwraps the key of an encrypted stream for its reader. */
-    public ClusterSchemas.StreamKey openStreamKey(
-            ClusterSchemas.OpenStreamKey request, Caller caller) {
+    public Schemas.StreamKey openStreamKey(
+            Schemas.OpenStreamKey request, Caller caller) {
         Sealed sealed = sealed(request);
         ClusterKeys own = local.keys().keys();
         if (!own.ids().contains(sealed.key())) {
@@ -188,7 +187,7 @@ public final class KeyOperations {
         return view(new StreamKey(key, sealed));
     }
 
-    private static Sealed sealed(ClusterSchemas.OpenStreamKey request) {
+    private static Sealed sealed(Schemas.OpenStreamKey request) {
         try {
             String box = request.sealed() == null ? "" : request.sealed();
             return new Sealed(
@@ -201,8 +200,8 @@ public final class KeyOperations {
         }
     }
 
-    private static ClusterSchemas.StreamKey view(StreamKey key) {
-        return new ClusterSchemas.StreamKey(
+    private static Schemas.StreamKey view(StreamKey key) {
+        return new Schemas.StreamKey(
                 key.sealed().key().toString(),
                 Base64.getEncoder().encodeToString(key.sealed().box().toByteArray()),
                 Base64.getEncoder().encodeToString(key.key().reveal()));
@@ -212,14 +211,14 @@ public final class KeyOperations {
      * Re-encrypts all secrets with the newest key, so that older keys can be removed from the
      * files.
      */
-    public ClusterSchemas.KeysRotated rotate() {
+    public Schemas.KeysRotated rotate() {
         LocalKeys own = local.keys();
         KeyId newest = own.keys().newest().orElseThrow(() -> noKey(own));
         ControlState state = control.current();
-        Map<NodeId, NodeSchemas.Local> answers = cluster.answers(state);
+        Map<NodeId, Schemas.Local> answers = cluster.answers(state);
         List<String> known = own.keys().ids().stream().map(KeyId::toString).toList();
         for (NodeRecord node : state.nodes().values()) {
-            NodeSchemas.Local answer = answers.get(node.id());
+            Schemas.Local answer = answers.get(node.id());
             if (answer == null) {
                 throw ControlException.unavailable(
                         "node_silent",
@@ -250,7 +249,7 @@ public final class KeyOperations {
                 break;
             }
         }
-        return new ClusterSchemas.KeysRotated(newest.toString(), volumes, hosts);
+        return new Schemas.KeysRotated(newest.toString(), volumes, hosts);
     }
 
     private int rotateVolumes(ControlState state, ClusterKeys keys, KeyId newest) {

@@ -1,6 +1,6 @@
 package io.ashlar.control.access;
 
-import io.ashlar.api.AccessSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ChangeRequest;
@@ -32,7 +32,7 @@ public final class TokenOperations {
         this.security = security;
     }
 
-    public List<AccessSchemas.Token> list() {
+    public List<Schemas.Token> list() {
         ControlState state = control.current();
         TokenLineage lineage = new TokenLineage(state);
         return state.access().tokens().values().stream()
@@ -40,7 +40,7 @@ public final class TokenOperations {
                 .toList();
     }
 
-    public AccessSchemas.NewToken create(AccessSchemas.CreateToken wanted, Caller caller) {
+    public Schemas.NewToken create(Schemas.CreateToken wanted, Caller caller) {
         String caFingerprint = security.orElseThrow(ApiSecurity::notSecure).caFingerprint();
         String name = wanted.name();
         Optional<Role> role = Optional.ofNullable(wanted.role()).flatMap(Role::named);
@@ -65,7 +65,7 @@ public final class TokenOperations {
                     "the token was created by an earlier attempt, and its secret is not kept",
                     "revoke it, and create it again");
         }
-        return new AccessSchemas.NewToken(view(token, caller.token()), secret, caFingerprint);
+        return new Schemas.NewToken(view(token, caller.token()), secret, caFingerprint);
     }
 
     private String nameInProject(String project, String name) {
@@ -134,9 +134,9 @@ public final class TokenOperations {
         return command.formatVersion() <= control.newest().versions().active();
     }
 
-    private static AccessSchemas.Token view(ApiToken token, @Nullable String creator) {
+    private static Schemas.Token view(ApiToken token, @Nullable String creator) {
         String project = Projects.projectOf(token.name());
-        return new AccessSchemas.Token(
+        return new Schemas.Token(
                 token.name(),
                 token.role().label(),
                 Timestamps.of(token.createdMillis()),

@@ -1,6 +1,6 @@
 package io.ashlar.control.backups;
 
-import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.Backup;
 import io.ashlar.backup.Catalog;
 import io.ashlar.backup.SeriesContents;
@@ -31,22 +31,22 @@ public final class BackupOperations {
         this.cleanups = new Cleanups(control, repositories);
     }
 
-    public BackupSchemas.BackupCleanup deleteBackup(
+    public Schemas.BackupCleanup deleteBackup(
             String repository, String id, boolean isForced) {
         return clean(repository, "backup " + id, cleanup -> cleanup.deleteBackup(id, isForced));
     }
 
-    public BackupSchemas.BackupCleanup deleteSeries(
+    public Schemas.BackupCleanup deleteSeries(
             String repository, String id, boolean isForced) {
         return clean(repository, "series " + id, cleanup -> cleanup.deleteSeries(id, isForced));
     }
 
-    public BackupSchemas.BackupCleanup prune(String repository) {
+    public Schemas.BackupCleanup prune(String repository) {
         return clean(repository, "prune", Cleanup::prune);
     }
 
-    private BackupSchemas.BackupCleanup clean(
-            String name, String request, Function<Cleanup, BackupSchemas.BackupCleanup> work) {
+    private Schemas.BackupCleanup clean(
+            String name, String request, Function<Cleanup, Schemas.BackupCleanup> work) {
         return cleanups.run(
                 Repositories.named(control.current(), name),
                 request,
@@ -60,7 +60,7 @@ public final class BackupOperations {
                 repository -> repository.catalog().all(Repositories.PATIENCE));
     }
 
-    public List<BackupSchemas.VolumeBackup> backups(String name) {
+    public List<Schemas.VolumeBackup> backups(String name) {
         ControlState state = control.current();
         List<SeriesContents> all = read(state, name);
         List<Backup> backups = Catalog.backups(all);
@@ -78,14 +78,14 @@ public final class BackupOperations {
         return backups.stream().map(backup -> view(backup, own)).toList();
     }
 
-    public List<BackupSchemas.BackupSeries> series(String name) {
+    public List<Schemas.BackupSeries> series(String name) {
         ControlState state = control.current();
         Map<UUID, BackupStatus> own = statuses(state, name);
-        List<BackupSchemas.BackupSeries> views = new ArrayList<>();
+        List<Schemas.BackupSeries> views = new ArrayList<>();
         for (SeriesContents series : read(state, name)) {
             StorageException problem = series.problem();
             views.add(
-                    new BackupSchemas.BackupSeries(
+                    new Schemas.BackupSeries(
                             series.id().toString(),
                             series.policy(),
                             own.containsKey(series.id()),
@@ -104,12 +104,12 @@ public final class BackupOperations {
                                 BackupStatus::series, status -> status, (first, _) -> first));
     }
 
-    private static BackupSchemas.VolumeBackup view(Backup backup, Map<UUID, BackupStatus> own) {
+    private static Schemas.VolumeBackup view(Backup backup, Map<UUID, BackupStatus> own) {
         BackupStatus status = own.get(backup.series());
         boolean isDamaged =
                 backup.isDamaged()
                         || (status != null && status.damagedRuns().contains(backup.run()));
-        return new BackupSchemas.VolumeBackup(
+        return new Schemas.VolumeBackup(
                 backup.id(),
                 backup.policy(),
                 Timestamps.of(backup.millis()),

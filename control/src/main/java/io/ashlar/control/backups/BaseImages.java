@@ -1,6 +1,6 @@
 package io.ashlar.control.backups;
 
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;

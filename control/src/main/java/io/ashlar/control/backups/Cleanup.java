@@ -1,6 +1,6 @@
 package io.ashlar.control.backups;
 
-import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.Backup;
 import io.ashlar.backup.Committed;
 import io.ashlar.backup.Inventory;
@@ -75,7 +75,7 @@ public final class Cleanup {
      * Applies the retention of this cluster's policies now, and deletes the garbage of all series.
      * A series that fails does not stop the others.
      */
-    public BackupSchemas.BackupCleanup prune() {
+    public Schemas.BackupCleanup prune() {
         for (UUID id : repository.catalog().seriesIds("")) {
             try {
                 prune(repository.series(id));
@@ -168,7 +168,7 @@ public final class Cleanup {
     /**
      * @param isForced whether to ignore the pins of restores, except those that this cluster runs
      */
-    public BackupSchemas.BackupCleanup deleteBackup(String name, boolean isForced) {
+    public Schemas.BackupCleanup deleteBackup(String name, boolean isForced) {
         ControlState state = control.current();
         if (state.versions().active() < 3) {
             throw ControlException.conflict(
@@ -237,7 +237,7 @@ public final class Cleanup {
     /**
      * @param name its UUID, or the first eight digits
      */
-    public BackupSchemas.BackupCleanup deleteSeries(String name, boolean isForced) {
+    public Schemas.BackupCleanup deleteSeries(String name, boolean isForced) {
         if (!name.matches("[0-9a-f]{8}([0-9a-f-]{28})?")) {
             throw ControlException.invalid(
                     Names.quoted(name) + " is not the id of a series",
@@ -326,8 +326,8 @@ public final class Cleanup {
         return isFound;
     }
 
-    private BackupSchemas.BackupCleanup result() {
-        return new BackupSchemas.BackupCleanup(
+    private Schemas.BackupCleanup result() {
+        return new Schemas.BackupCleanup(
                 true, List.copyOf(deleted), freedBytes, List.copyOf(problems));
     }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.control.backups;
 
-import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.Futures;
 import io.ashlar.backup.Repository;
 import io.ashlar.control.core.ControlAccess;
@@ -25,15 +25,15 @@ import java.util.function.Function;
  */
 public final class Cleanups {
     private static final Duration WAIT = Duration.ofSeconds(10);
-    private static final BackupSchemas.BackupCleanup RUNNING =
-            new BackupSchemas.BackupCleanup(false, List.of(), 0, List.of());
+    private static final Schemas.BackupCleanup RUNNING =
+            new Schemas.BackupCleanup(false, List.of(), 0, List.of());
 
     private static final class Job {
         final String request;
-        final FutureTask<BackupSchemas.BackupCleanup> task;
+        final FutureTask<Schemas.BackupCleanup> task;
         volatile long askedNanos;
 
-        Job(String request, FutureTask<BackupSchemas.BackupCleanup> task) {
+        Job(String request, FutureTask<Schemas.BackupCleanup> task) {
             this.request = request;
             this.task = task;
         }
@@ -56,11 +56,11 @@ public final class Cleanups {
     /**
      * @param request equal for repetitions
      */
-    public BackupSchemas.BackupCleanup run(
+    public Schemas.BackupCleanup run(
             BackupRepository repository,
             String request,
             boolean isDryRun,
-            Function<Cleanup, BackupSchemas.BackupCleanup> work) {
+            Function<Cleanup, Schemas.BackupCleanup> work) {
         String key = repository.name() + (isDryRun ? " (dry run)" : "");
         Job job =
                 join(
@@ -68,7 +68,7 @@ public final class Cleanups {
                         request,
                         () -> {
                             try (Repository open = repositories.open(repository, _ -> {})) {
-                                BackupSchemas.BackupCleanup result =
+                                Schemas.BackupCleanup result =
                                         work.apply(
                                                 new Cleanup(
                                                         control,
@@ -98,7 +98,7 @@ public final class Cleanups {
     }
 
     private synchronized Job join(
-            String key, String request, Callable<BackupSchemas.BackupCleanup> work) {
+            String key, String request, Callable<Schemas.BackupCleanup> work) {
         jobs.values().removeIf(each -> each.isStale(control.env().nanos()));
         Job job = jobs.get(key);
         if (job == null || (job.task.isDone() && !job.request.equals(request))) {

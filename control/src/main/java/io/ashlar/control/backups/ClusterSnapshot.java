@@ -1,6 +1,6 @@
 package io.ashlar.control.backups;
 
-import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.SnapshotSource;
 import io.ashlar.backup.format.Manifest;
 import io.ashlar.common.Check;
@@ -73,7 +73,7 @@ record ClusterSnapshot(
     @Override
     public Extents extents(long offset, @Nullable UUID from) {
         Check.argument(from == null || hasBase(from), "no base %s", from);
-        SnapshotSchemas.Extents page =
+        Schemas.Extents page =
                 contents.extents(volume, snapshot, from == null ? null : base, offset);
         return new Extents(
                 page.extents().stream()

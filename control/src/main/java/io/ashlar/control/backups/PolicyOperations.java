@@ -1,6 +1,6 @@
 package io.ashlar.control.backups;
 
-import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.Backup;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
@@ -41,19 +41,19 @@ public final class PolicyOperations {
         this.control = control;
     }
 
-    public List<BackupSchemas.BackupPolicy> list() {
+    public List<Schemas.BackupPolicy> list() {
         ControlState state = control.current();
         return state.backups().policies().values().stream()
                 .map(policy -> view(state, policy))
                 .toList();
     }
 
-    public BackupSchemas.BackupPolicy show(String name) {
+    public Schemas.BackupPolicy show(String name) {
         ControlState state = control.current();
         return view(state, PolicyStatuses.named(state, name));
     }
 
-    public BackupSchemas.BackupPolicy set(String name, BackupSchemas.SetBackupPolicy request) {
+    public Schemas.BackupPolicy set(String name, Schemas.SetBackupPolicy request) {
         ControlState state = control.current();
         BackupPolicy former = state.backups().policies().get(name);
         boolean hasVolumes =
@@ -88,7 +88,7 @@ public final class PolicyOperations {
     }
 
     private static BackupPolicy.Settings changed(
-            BackupPolicy.Settings old, BackupSchemas.SetBackupPolicy request) {
+            BackupPolicy.Settings old, Schemas.SetBackupPolicy request) {
         long every = Objects.requireNonNullElse(request.everySeconds(), old.everySeconds());
         return new BackupPolicy.Settings(
                 Objects.requireNonNullElse(request.repository(), old.repository()),
@@ -107,7 +107,7 @@ public final class PolicyOperations {
 
     /** Naming the volumes again makes the policy forget those that it has lost. */
     private static BackupSelection changed(
-            BackupSelection old, BackupSchemas.SetBackupPolicy request) {
+            BackupSelection old, Schemas.SetBackupPolicy request) {
         var selection =
                 BackupSelection.of(
                         request.labels() == null
@@ -125,7 +125,7 @@ public final class PolicyOperations {
         control.submit(new Command.DeleteBackupPolicy(name));
     }
 
-    public BackupSchemas.BackupPolicy run(String name) {
+    public Schemas.BackupPolicy run(String name) {
         ControlState state = control.current();
         if (PolicyStatuses.named(state, name).availableVolumes(state).isEmpty()) {
             throw ControlException.conflict(
@@ -138,7 +138,7 @@ public final class PolicyOperations {
         return request(name, next -> next.isRequested = true);
     }
 
-    public BackupSchemas.BackupPolicy verify(String name) {
+    public Schemas.BackupPolicy verify(String name) {
         if (PolicyStatuses.named(control.current(), name).status().last().isEmpty()) {
             throw ControlException.notFound(
                     "policy " + name + " has no backup yet",
@@ -148,7 +148,7 @@ public final class PolicyOperations {
     }
 
     /** Also retries a failed task at once. */
-    private BackupSchemas.BackupPolicy request(String name, Consumer<BackupStatus.Draft> change) {
+    private Schemas.BackupPolicy request(String name, Consumer<BackupStatus.Draft> change) {
         PolicyStatuses.update(
                 control,
                 name,
@@ -161,14 +161,14 @@ public final class PolicyOperations {
         return show(name);
     }
 
-    private BackupSchemas.BackupPolicy view(ControlState state, BackupPolicy policy) {
+    private Schemas.BackupPolicy view(ControlState state, BackupPolicy policy) {
         BackupPolicy.Settings settings = policy.settings();
         BackupPolicy.Keep keep = settings.keep();
         BackupStatus status = policy.status();
         BackupSelection selection = settings.selection();
         BackupStatus.Ledger ledger = status.ledger();
         long verified = status.verification().doneMillis();
-        return new BackupSchemas.BackupPolicy(
+        return new Schemas.BackupPolicy(
                 policy.name(),
                 settings.repository(),
                 policy.volumes().stream().map(id -> VolumeRules.present(state, id).name()).toList(),
@@ -185,7 +185,7 @@ public final class PolicyOperations {
                 status.verification().isOpen(),
                 status.task()
                         .map(task ->
-                                new BackupSchemas.BackupTask(
+                                new Schemas.BackupTask(
                                         task.kind().name(),
                                         task.worker().node().value(),
                                         task.doneBytes(),
@@ -194,7 +194,7 @@ public final class PolicyOperations {
                         .orElse(null),
                 status.last()
                         .map(run ->
-                                new BackupSchemas.LastBackup(
+                                new Schemas.LastBackup(
                                         Backup.id(status.series(), run.number()),
                                         Timestamps.of(run.millis()),
                                         run.readBytes(),

@@ -1,6 +1,6 @@
 package io.ashlar.control.backups;
 
-import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.Futures;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.format.RepositoryKey;
@@ -53,15 +53,15 @@ public final class RepositoryOperations {
         this.repositories = repositories;
     }
 
-    public List<BackupSchemas.BackupRepository> list() {
+    public List<Schemas.BackupRepository> list() {
         return control.current().backups().repositories().values().stream()
                 .map(repository -> view(repository, null))
                 .toList();
     }
 
-    private static BackupSchemas.BackupRepository view(
+    private static Schemas.BackupRepository view(
             BackupRepository repository, @Nullable Boolean isCreated) {
-        return new BackupSchemas.BackupRepository(
+        return new Schemas.BackupRepository(
                 repository.name(),
                 repository.url(),
                 orNull(repository.endpoint()),
@@ -81,8 +81,8 @@ public final class RepositoryOperations {
     }
 
     /** Opens the repository first. Only a new name, or an explicit request, creates one. */
-    public BackupSchemas.BackupRepository set(
-            String name, BackupSchemas.SetBackupRepository request) {
+    public Schemas.BackupRepository set(
+            String name, Schemas.SetBackupRepository request) {
         Repositories.Access access = access(request);
         ControlState state = control.current();
         BackupRepository former = state.backups().repositories().get(name);
@@ -134,7 +134,7 @@ public final class RepositoryOperations {
         }
     }
 
-    private static Repositories.Access access(BackupSchemas.SetBackupRepository request) {
+    private static Repositories.Access access(Schemas.SetBackupRepository request) {
         RepositoryKey key =
                 RepositoryKey.parse(ControlException.required(request.keySecret(), "keySecret"))
                         .orElseThrow(() ->
@@ -164,11 +164,11 @@ public final class RepositoryOperations {
         return new Repositories.Access(location, key);
     }
 
-    public List<BackupSchemas.RepositoryCheck> checkAll(String name) {
+    public List<Schemas.RepositoryCheck> checkAll(String name) {
         ControlState state = control.current();
         Repositories.named(state, name);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<BackupSchemas.RepositoryCheck>> checks = new ArrayList<>();
+            List<Future<Schemas.RepositoryCheck>> checks = new ArrayList<>();
             for (NodeRecord node : state.nodes().values()) {
                 checks.add(
                         threads.submit(() ->
@@ -180,24 +180,24 @@ public final class RepositoryOperations {
         }
     }
 
-    private BackupSchemas.RepositoryCheck check(NodeRecord node, String name) {
+    private Schemas.RepositoryCheck check(NodeRecord node, String name) {
         try {
             return peers.checkRepository(node, name);
         } catch (ControlException e) {
-            return new BackupSchemas.RepositoryCheck(node.id().value(), e.getMessage(), null);
+            return new Schemas.RepositoryCheck(node.id().value(), e.getMessage(), null);
         }
     }
 
-    public BackupSchemas.RepositoryCheck check(String name) {
+    public Schemas.RepositoryCheck check(String name) {
         int node = local.self().node().value();
         try {
             return repositories.with(
                     Repositories.named(control.current(), name),
                     repository ->
-                            new BackupSchemas.RepositoryCheck(
+                            new Schemas.RepositoryCheck(
                                     node, null, repository.checkWritable(node)));
         } catch (StorageException e) {
-            return new BackupSchemas.RepositoryCheck(node, e.getMessage(), null);
+            return new Schemas.RepositoryCheck(node, e.getMessage(), null);
         }
     }
 }

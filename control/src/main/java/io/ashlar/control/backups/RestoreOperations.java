@@ -1,7 +1,6 @@
 package io.ashlar.control.backups;
 
-import io.ashlar.api.BackupSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.Backup;
 import io.ashlar.backup.Catalog;
 import io.ashlar.backup.Series;
@@ -57,16 +56,16 @@ public final class RestoreOperations {
         this.repositories = repositories;
     }
 
-    public List<BackupSchemas.Fill> list() {
+    public List<Schemas.Fill> list() {
         ControlState state = control.current();
         return state.backups().bases().entrySet().stream()
                 .filter(each -> !VolumeRules.present(state, each.getKey()).isTrashed())
                 .map(each -> view(state, each.getKey(), each.getValue(), null))
-                .sorted(Comparator.comparing(BackupSchemas.Fill::volume))
+                .sorted(Comparator.comparing(Schemas.Fill::volume))
                 .toList();
     }
 
-    private static BackupSchemas.Fill view(
+    private static Schemas.Fill view(
             ControlState state, VolumeId id, ExternalBase base, @Nullable String warning) {
         VolumeRecord volume = VolumeRules.present(state, id);
         Optional<JobRecord> job =
@@ -84,7 +83,7 @@ public final class RestoreOperations {
                                     + " in "
                                     + backup.repository();
                 };
-        return new BackupSchemas.Fill(
+        return new Schemas.Fill(
                 volume.name(),
                 volume.bytes(),
                 source,
@@ -97,7 +96,7 @@ public final class RestoreOperations {
             Backup backup, List<Manifest.Settings> volumes, @Nullable String warning) {}
 
     /** Creates no volume if one of the names is taken. */
-    public List<BackupSchemas.Fill> restore(BackupSchemas.RestoreBackup request) {
+    public List<Schemas.Fill> restore(Schemas.RestoreBackup request) {
         String repository = ControlException.required(request.repository(), "repository");
         ControlState state = control.current();
         Found found = find(Repositories.named(state, repository), request);
@@ -116,7 +115,7 @@ public final class RestoreOperations {
                             found.backup().run(),
                             settings.name(),
                             settings.bytes());
-            VolumeSchemas.CreateVolume volume = volume(request, settings);
+            Schemas.CreateVolume volume = volume(request, settings);
             if (state.volumeNamed(String.valueOf(volume.name())).isPresent()) {
                 throw ControlException.conflict(
                         "exists",
@@ -133,7 +132,7 @@ public final class RestoreOperations {
 
     /** A repository that has lost a policy's newest backup without a trace offers an older one. */
     private static void checkIsNewest(
-            ControlState state, BackupSchemas.RestoreBackup request, Backup found) {
+            ControlState state, Schemas.RestoreBackup request, Backup found) {
         BackupPolicy policy = state.backups().policies().get(String.valueOf(request.backup()));
         if (policy == null || !policy.settings().repository().equals(request.repository())) {
             return;
@@ -166,7 +165,7 @@ public final class RestoreOperations {
                 });
     }
 
-    private Found find(BackupRepository source, BackupSchemas.RestoreBackup request) {
+    private Found find(BackupRepository source, Schemas.RestoreBackup request) {
         String wanted = ControlException.required(request.backup(), "backup");
         boolean isDryRun = ChangeRequest.isCurrentDryRun();
         return repositories.with(
@@ -201,8 +200,8 @@ public final class RestoreOperations {
                 });
     }
 
-    private static VolumeSchemas.CreateVolume volume(
-            BackupSchemas.RestoreBackup request, Manifest.Settings settings) {
+    private static Schemas.CreateVolume volume(
+            Schemas.RestoreBackup request, Manifest.Settings settings) {
         String name =
                 Objects.requireNonNullElse(
                         request.name(),
@@ -210,7 +209,7 @@ public final class RestoreOperations {
         // Drivers identify volumes by their labels, so a copy under another name gets none.
         SortedMap<String, @Nullable String> labels =
                 name.equals(settings.name()) ? new TreeMap<>(settings.labels()) : null;
-        return new VolumeSchemas.CreateVolume(
+        return new Schemas.CreateVolume(
                 name,
                 null,
                 settings.bytes(),
@@ -225,13 +224,13 @@ public final class RestoreOperations {
                 null);
     }
 
-    public BackupSchemas.Fill importLive(BackupSchemas.LiveImport request) {
+    public Schemas.Fill importLive(Schemas.LiveImport request) {
         String url = ControlException.required(request.source(), "source");
         NbdAddress address = NbdAddress.parse(url);
         long bytes = repositories.call(address.toString(), () -> NbdImage.probe(address));
         return create(
                 command(
-                        new VolumeSchemas.CreateVolume(
+                        new Schemas.CreateVolume(
                                 request.name(),
                                 null,
                                 Math.ceilDiv(bytes, Sizes.BLOCK_BYTES) * Sizes.BLOCK_BYTES,
@@ -248,11 +247,11 @@ public final class RestoreOperations {
                 null);
     }
 
-    private Command.CreateWithBase command(VolumeSchemas.CreateVolume volume, ExternalBase base) {
+    private Command.CreateWithBase command(Schemas.CreateVolume volume, ExternalBase base) {
         return new Command.CreateWithBase(volumes.creation(volume), base, stamps.now());
     }
 
-    private BackupSchemas.Fill create(Command.CreateWithBase command, @Nullable String warning) {
+    private Schemas.Fill create(Command.CreateWithBase command, @Nullable String warning) {
         VolumeId id = new VolumeId(control.submit(command).value());
         return view(control.current(), id, command.base(), warning);
     }

@@ -1,7 +1,7 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.metadata.healing.Votes;
 import java.util.function.Consumer;
 
@@ -58,7 +58,7 @@ final class AvailabilityChecks {
     }
 
     private static void checkPool(
-            String pool, ClusterSchemas.Groups groups, Consumer<Condition> raise) {
+            String pool, Schemas.Groups groups, Consumer<Condition> raise) {
         String message = "pool %s: %s of %s placement groups are %s";
         if (groups.unavailable() > 0) {
             raise.accept(

@@ -1,6 +1,6 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.backup.Backup;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.BackupPolicy;

@@ -1,7 +1,6 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.planning.Links.Link;
 import io.ashlar.metadata.state.ControlState;
@@ -27,12 +26,12 @@ public record ClusterSurvey(
         NodeId self,
         boolean isInTouch,
         ControlState state,
-        Map<NodeId, NodeSchemas.Local> answers,
+        Map<NodeId, Schemas.Local> answers,
         Set<NodeId> heard,
-        List<NodeSchemas.Node> nodes,
+        List<Schemas.Node> nodes,
         Set<NodeId> voters,
-        SortedMap<String, ClusterSchemas.Groups> groups,
+        SortedMap<String, Schemas.Groups> groups,
         SortedSet<Link> lostLinks,
-        List<ClusterSchemas.Job> jobs,
+        List<Schemas.Job> jobs,
         long askedMillis,
         long nowMillis) {}

@@ -1,8 +1,8 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.HealthSchemas.Condition;
-import io.ashlar.api.HealthSchemas.HealthReport;
-import io.ashlar.api.HealthSchemas.Mute;
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.api.Schemas.HealthReport;
+import io.ashlar.api.Schemas.Mute;
 import io.ashlar.metadata.state.HealthMute;
 import java.time.Instant;
 import java.util.Comparator;
@@ -78,7 +78,7 @@ public final class HealthChecks {
         return mutes.stream()
                 .filter(mute -> covers(mute, condition))
                 .max(Comparator.comparingLong(HealthMute::untilMillis))
-                .map(mute -> condition.withMute(view(mute).until()))
+                .map(mute -> new Condition(condition.code(), condition.severity(), condition.subject(), condition.message(), condition.effect(), condition.remedy(), view(mute).until()))
                 .orElse(condition);
     }
 

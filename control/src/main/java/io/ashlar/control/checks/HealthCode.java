@@ -4,7 +4,7 @@ import static io.ashlar.control.checks.Severity.CRITICAL;
 import static io.ashlar.control.checks.Severity.INFO;
 import static io.ashlar.control.checks.Severity.WARNING;
 
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas.Condition;
 
 /**
  * The kinds of health conditions. Alerts and scripts match their names, so a released name never

@@ -1,7 +1,7 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.ClusterSchemas.Job;
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.api.Schemas.Job;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.HealthSchemas.Condition;
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
@@ -52,11 +52,11 @@ final class KeyChecks {
 
     private static void checkNode(
             ControlState state,
-            NodeSchemas.Local answer,
+            Schemas.Local answer,
             SortedMap<String, Users> users,
             Consumer<Condition> raise) {
         String subject = Subjects.node(answer.node());
-        NodeSchemas.NodeKeys keys = answer.keys();
+        Schemas.NodeKeys keys = answer.keys();
         List<String> known = keys == null ? List.of() : keys.ids();
         users.forEach((key, count) -> {
             if (!known.contains(key)) {

@@ -1,7 +1,7 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.HealthSchemas.Condition;
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Links.Link;
@@ -20,7 +20,7 @@ final class LinkChecks {
                 raise.accept(lost(survey, link, isBothWays));
             }
         }
-        for (NodeSchemas.Node node : survey.nodes()) {
+        for (Schemas.Node node : survey.nodes()) {
             if (node.links() != null) {
                 node.links().forEach(link -> checkTransport(node.id(), link, raise));
             }
@@ -46,7 +46,7 @@ final class LinkChecks {
     }
 
     private static void checkTransport(
-            int from, NodeSchemas.DataLink link, Consumer<Condition> raise) {
+            int from, Schemas.DataLink link, Consumer<Condition> raise) {
         if (link.reason() != null) {
             raise.accept(
                     HealthCode.UCX_FALLBACK.about(

@@ -1,6 +1,6 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.VolumeRules;
 import io.ashlar.metadata.state.ControlState;

@@ -1,7 +1,7 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.HealthSchemas.Condition;
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ControllerRanges;
@@ -17,7 +17,7 @@ final class NodeChecks {
     private NodeChecks() {}
 
     static void run(ClusterSurvey survey, Consumer<Condition> raise) {
-        for (NodeSchemas.Node node : survey.nodes()) {
+        for (Schemas.Node node : survey.nodes()) {
             checkLiveness(survey, node, raise);
             checkNvme(survey.state(), node, raise);
             if (node.obstacle() != null) {
@@ -32,10 +32,10 @@ final class NodeChecks {
     }
 
     private static void checkLiveness(
-            ClusterSurvey survey, NodeSchemas.Node node, Consumer<Condition> raise) {
+            ClusterSurvey survey, Schemas.Node node, Consumer<Condition> raise) {
         String subject = Subjects.node(node.id());
         String name = "node " + node.id();
-        NodeSchemas.Local answer = survey.answers().get(new NodeId(node.id()));
+        Schemas.Local answer = survey.answers().get(new NodeId(node.id()));
         if (answer != null && answer.stalled() != null) {
             raise.accept(
                     HealthCode.NODE_STALLED.about(
@@ -66,12 +66,12 @@ final class NodeChecks {
         }
     }
 
-    private static String checkRaftPort(NodeSchemas.Node node) {
+    private static String checkRaftPort(Schemas.Node node) {
         return "check that the other nodes reach " + node.addresses().raft();
     }
 
     private static void checkNvme(
-            ControlState state, NodeSchemas.Node node, Consumer<Condition> raise) {
+            ControlState state, Schemas.Node node, Consumer<Condition> raise) {
         if (node.addresses().nvme() != null
                 && ControllerRanges.of(state, new NodeId(node.id())).isEmpty()
                 && ControllerRanges.free(state).isEmpty()) {

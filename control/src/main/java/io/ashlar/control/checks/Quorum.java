@@ -1,6 +1,6 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import java.util.Collection;
 import java.util.List;
@@ -17,7 +17,7 @@ public record Quorum(List<Integer> voters, List<Integer> working) {
                 survey.voters().stream().map(NodeId::value).sorted().toList(),
                 survey.nodes().stream()
                         .filter(node -> node.voter() && node.inTouch())
-                        .map(NodeSchemas.Node::id)
+                        .map(Schemas.Node::id)
                         .filter(id -> survey.answers().containsKey(new NodeId(id)))
                         .toList());
     }

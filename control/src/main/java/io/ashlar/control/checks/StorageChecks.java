@@ -1,8 +1,7 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HealthSchemas.Condition;
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.metadata.state.ScrubMark;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,9 +17,9 @@ final class StorageChecks {
 
     static void run(ClusterSurvey survey, Consumer<Condition> raise) {
         SortedMap<String, Integer> lostBlocks = new TreeMap<>();
-        for (NodeSchemas.Local answer : survey.answers().values()) {
+        for (Schemas.Local answer : survey.answers().values()) {
             answer.devices().forEach(device -> checkDevice(answer.node(), device, raise));
-            ClusterSchemas.NodeScrub scrub = answer.scrub();
+            Schemas.NodeScrub scrub = answer.scrub();
             if (scrub != null) {
                 scrub.unrecoverable()
                         .forEach(lost -> lostBlocks.merge(lost.volume(), 1, Integer::sum));
@@ -54,7 +53,7 @@ final class StorageChecks {
     }
 
     private static void checkDevice(
-            int node, NodeSchemas.Device device, Consumer<Condition> raise) {
+            int node, Schemas.Device device, Consumer<Condition> raise) {
         String subject = "device/" + device.id();
         String name = "node " + node + ": device " + device.id();
         if (device.failure() != null) {
@@ -76,7 +75,7 @@ final class StorageChecks {
     }
 
     private static void checkConsistency(
-            int node, ClusterSchemas.NodeScrub scrub, Consumer<Condition> raise) {
+            int node, Schemas.NodeScrub scrub, Consumer<Condition> raise) {
         if (scrub.inconsistent() > 0) {
             raise.accept(
                     HealthCode.REPLICAS_INCONSISTENT.about(

@@ -1,6 +1,6 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.common.NodeId;
@@ -38,7 +38,7 @@ public final class CapacityOperations {
         this.peers = peers;
     }
 
-    public ClusterSchemas.LocalCapacity local() {
+    public Schemas.LocalCapacity local() {
         long capacity = 0;
         long used = 0;
         long available = 0;
@@ -59,7 +59,7 @@ public final class CapacityOperations {
             blocks(device).forEach((pool, count) -> blocks.merge(pool, count, Long::sum));
         }
         Growth growth = local.growth();
-        return new ClusterSchemas.LocalCapacity(
+        return new Schemas.LocalCapacity(
                 local.self().node().value(),
                 capacity,
                 used,
@@ -91,13 +91,13 @@ public final class CapacityOperations {
      *
      * @param lost a node whose loss is to be described
      */
-    public ClusterSchemas.Capacity all(@Nullable String lost) {
+    public Schemas.Capacity all(@Nullable String lost) {
         ControlState state = control.current();
         NodeId self = local.self().node();
         List<NodeRecord> others =
                 state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
-        Map<NodeId, ClusterSchemas.LocalCapacity> answers =
-                new TreeMap<>(peers.get(others, ClusterSchemas.LocalCapacity.class));
+        Map<NodeId, Schemas.LocalCapacity> answers =
+                new TreeMap<>(peers.get(others, Schemas.LocalCapacity.class));
         answers.put(self, local());
         return new CapacityViews(state, answers)
                 .all(lost == null ? null : Lookup.node(state, lost).id());

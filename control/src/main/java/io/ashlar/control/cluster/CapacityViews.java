@@ -1,7 +1,7 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.ClusterSchemas.LocalCapacity;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.LocalCapacity;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
@@ -31,10 +31,10 @@ final class CapacityViews {
     /**
      * @param lost the node whose loss is to be simulated, if any
      */
-    ClusterSchemas.Capacity all(@Nullable NodeId lost) {
+    Schemas.Capacity all(@Nullable NodeId lost) {
         long capacity = sum(_ -> true, LocalCapacity::capacityBytes);
         long used = sum(_ -> true, LocalCapacity::usedBytes);
-        return new ClusterSchemas.Capacity(
+        return new Schemas.Capacity(
                 capacity,
                 used,
                 state.pools().values().stream().mapToLong(p -> provisioned(p, _ -> true)).sum(),
@@ -66,14 +66,14 @@ final class CapacityViews {
                         .sum();
     }
 
-    private ClusterSchemas.PoolCapacity pool(Pool pool) {
+    private Schemas.PoolCapacity pool(Pool pool) {
         double used = 0;
         for (LocalCapacity node : answers.values()) {
             long all = node.blocks().values().stream().mapToLong(n -> n).sum();
             long ours = node.blocks().getOrDefault(pool.id(), 0L);
             used += all == 0 ? 0 : (double) node.usedBytes() * ours / all;
         }
-        return new ClusterSchemas.PoolCapacity(
+        return new Schemas.PoolCapacity(
                 pool.name(),
                 pool.replicas(),
                 Math.round(used),
@@ -127,7 +127,7 @@ final class CapacityViews {
                         .orElse(Double.POSITIVE_INFINITY);
     }
 
-    private List<ClusterSchemas.DomainCapacity> domains() {
+    private List<Schemas.DomainCapacity> domains() {
         SortedMap<String, List<NodeId>> domains = new TreeMap<>();
         for (NodeRecord node : state.nodes().values()) {
             domains.computeIfAbsent(node.failureDomain(), _ -> new ArrayList<>()).add(node.id());
@@ -141,7 +141,7 @@ final class CapacityViews {
                                                 provisioned(p, _ -> true)
                                                         / p.replicas()
                                                         / p.pgCount()));
-        List<ClusterSchemas.DomainCapacity> views = new ArrayList<>();
+        List<Schemas.DomainCapacity> views = new ArrayList<>();
         domains.forEach((name, nodes) -> {
             long provisioned = 0;
             for (PgConfig group : state.placementGroups().values()) {
@@ -151,7 +151,7 @@ final class CapacityViews {
             long capacity = sum(nodes::contains, LocalCapacity::capacityBytes);
             long used = sum(nodes::contains, LocalCapacity::usedBytes);
             views.add(
-                    new ClusterSchemas.DomainCapacity(
+                    new Schemas.DomainCapacity(
                             name,
                             nodes.stream().map(NodeId::value).toList(),
                             capacity,
@@ -165,7 +165,7 @@ final class CapacityViews {
     /**
      * Forecasts by the node that fills first: it blocks writes, however much space the others have.
      */
-    private ClusterSchemas.Filling filling() {
+    private Schemas.Filling filling() {
         long perDay = 0;
         Double days = null;
         Integer first = null;
@@ -188,11 +188,11 @@ final class CapacityViews {
             }
         }
         return isKnown
-                ? new ClusterSchemas.Filling(perDay, days, first, samples, seconds)
-                : new ClusterSchemas.Filling(null, null, null, samples, seconds);
+                ? new Schemas.Filling(perDay, days, first, samples, seconds)
+                : new Schemas.Filling(null, null, null, samples, seconds);
     }
 
-    private ClusterSchemas.Loss loss(NodeId lost) {
+    private Schemas.Loss loss(NodeId lost) {
         int unavailable = 0;
         int gone = 0;
         for (PgConfig group : state.placementGroups().values()) {
@@ -236,7 +236,7 @@ final class CapacityViews {
                     "the other nodes do not have enough free space for all of its replicas; add"
                             + " devices or a node, or delete volumes");
         }
-        return new ClusterSchemas.Loss(
+        return new Schemas.Loss(
                 lost.value(), capacity, capacity - used, unavailable, gone, problems);
     }
 

@@ -1,8 +1,7 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.ClusterSchemas.Health;
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Health;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.common.NodeId;
@@ -49,17 +48,17 @@ public final class ClusterOperations {
     }
 
     /** Queries every node's local status; this node's is read directly. */
-    public Map<NodeId, NodeSchemas.Local> answers(ControlState state) {
+    public Map<NodeId, Schemas.Local> answers(ControlState state) {
         NodeId self = local.self().node();
         List<NodeRecord> others =
                 state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
-        Map<NodeId, NodeSchemas.Local> answers = peers.ask(others);
+        Map<NodeId, Schemas.Local> answers = peers.ask(others);
         answers.put(self, local());
         return answers;
     }
 
     public ClusterViews views(ControlState state) {
-        Map<NodeId, NodeSchemas.Local> answers = answers(state);
+        Map<NodeId, Schemas.Local> answers = answers(state);
         return new ClusterViews(state, answers, local.voters(), heard(state, answers));
     }
 
@@ -67,7 +66,7 @@ public final class ClusterOperations {
      * The nodes whose API has not answered, but which answer a heartbeat that is sent after this
      * call. An earlier heartbeat would also count a process that has just died.
      */
-    private Set<NodeId> heard(ControlState state, Map<NodeId, NodeSchemas.Local> answers) {
+    private Set<NodeId> heard(ControlState state, Map<NodeId, Schemas.Local> answers) {
         List<ProcessId> waiting =
                 state.nodes().values().stream()
                         .filter(node -> !answers.containsKey(node.id()))
@@ -97,7 +96,7 @@ public final class ClusterOperations {
     /** Queries all nodes for the health checks. */
     public ClusterSurvey survey(ControlState state) {
         long askedMillis = control.env().millis();
-        Map<NodeId, NodeSchemas.Local> answers = answers(state);
+        Map<NodeId, Schemas.Local> answers = answers(state);
         Set<NodeId> voters = local.voters();
         Set<NodeId> heard = heard(state, answers);
         ClusterViews views = new ClusterViews(state, answers, voters, heard);
@@ -116,10 +115,10 @@ public final class ClusterOperations {
                 control.env().millis());
     }
 
-    public NodeSchemas.Local local() {
+    public Schemas.Local local() {
         ControlState state = control.newest();
         List<String> stalled = local.stalled();
-        return new NodeSchemas.Local(
+        return new Schemas.Local(
                 state.clusterId(),
                 local.self().node().value(),
                 HealthRules.hex(local.self().incarnation()),
@@ -129,7 +128,7 @@ public final class ClusterOperations {
                 state.index(),
                 local.devices().stream().map(device -> device(device, state)).toList(),
                 ScrubViews.of(local.scrubs(), state),
-                new NodeSchemas.NodeKeys(
+                new Schemas.NodeKeys(
                         local.keys().keys().ids().stream().map(KeyId::toString).toList(),
                         local.keys().problem().orElse(null)),
                 LinkViews.view(local.links().lost()),
@@ -141,7 +140,7 @@ public final class ClusterOperations {
                 local.copying().orElse(null));
     }
 
-    private NodeSchemas.Device device(LocalDevice device, ControlState state) {
+    private Schemas.Device device(LocalDevice device, ControlState state) {
         NodeRecord node = state.nodes().get(local.self().node());
         long replicas =
                 state.placementGroups().values().stream()
@@ -153,7 +152,7 @@ public final class ClusterOperations {
                 device.failure()
                         .or(() -> device.device().flatMap(ChunkDevice::failure))
                         .orElse(null);
-        return new NodeSchemas.Device(
+        return new Schemas.Device(
                 device.id().value(),
                 space == null ? null : space.capacityBytes(),
                 space == null ? null : space.usedBytes(),
@@ -170,16 +169,16 @@ public final class ClusterOperations {
     }
 
     /** The status as the caller's project may see it. */
-    public ClusterSchemas.Status status() {
+    public Schemas.Status status() {
         return ProjectStatus.of(wholeStatus(), control.unfiltered());
     }
 
-    private ClusterSchemas.Status wholeStatus() {
+    private Schemas.Status wholeStatus() {
         ControlState state = control.newestKnown();
         ClusterSurvey survey = survey(state);
-        Map<NodeId, NodeSchemas.Local> answers = survey.answers();
+        Map<NodeId, Schemas.Local> answers = survey.answers();
         ClusterViews views = new ClusterViews(state, answers, local.voters(), survey.heard());
-        ClusterSchemas.Groups groups = views.groups();
+        Schemas.Groups groups = views.groups();
         boolean hasStall = answers.values().stream().anyMatch(answer -> answer.stalled() != null);
         Health health =
                 !control.isInTouch() || groups.unavailable() > 0 || groups.total() == 0
@@ -187,11 +186,11 @@ public final class ClusterOperations {
                         : groups.degraded() > 0 || hasStall ? Health.DEGRADED : Health.HEALTHY;
         Integer leader =
                 answers.values().stream()
-                        .filter(NodeSchemas.Local::leader)
-                        .map(NodeSchemas.Local::node)
+                        .filter(Schemas.Local::leader)
+                        .map(Schemas.Local::node)
                         .findFirst()
                         .orElse(null);
-        return new ClusterSchemas.Status(
+        return new Schemas.Status(
                 state.clusterId(),
                 local.targetName(),
                 health,
@@ -215,12 +214,12 @@ public final class ClusterOperations {
                         : null);
     }
 
-    public List<NodeSchemas.Node> nodes() {
+    public List<Schemas.Node> nodes() {
         return views(control.newestKnown()).nodes().stream().map(ProjectStatus::of).toList();
     }
 
     /** One node; works without a leader if the local view has the node. */
-    public NodeSchemas.Node node(String text) {
+    public Schemas.Node node(String text) {
         ControlState near = control.newestKnown();
         boolean isKnown =
                 near.nodes().keySet().stream()
@@ -229,7 +228,7 @@ public final class ClusterOperations {
         return views(state).node(Lookup.node(state, text));
     }
 
-    public List<NodeSchemas.Group> groups() {
+    public List<Schemas.Group> groups() {
         return views(control.newestKnown()).groupList();
     }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
@@ -33,8 +33,8 @@ public final class DeviceOperations {
         this.local = local;
     }
 
-    public NodeSchemas.DeviceState setState(
-            String node, String device, NodeSchemas.DeviceState request) {
+    public Schemas.DeviceState setState(
+            String node, String device, Schemas.DeviceState request) {
         boolean isDraining = "DRAINING".equals(request.state());
         if (!isDraining && !"ACTIVE".equals(request.state())) {
             throw ControlException.invalid(
@@ -54,8 +54,8 @@ public final class DeviceOperations {
     }
 
     /** Replaces a failed device of this node. The result is empty in a dry run. */
-    public Optional<NodeSchemas.DeviceReplaced> replace(
-            String node, String device, NodeSchemas.ReplaceDevice request) {
+    public Optional<Schemas.DeviceReplaced> replace(
+            String node, String device, Schemas.ReplaceDevice request) {
         ControlState state = control.current();
         NodeRecord record = Lookup.node(state, node);
         DeviceId id = parse(device);
@@ -81,7 +81,7 @@ public final class DeviceOperations {
         }
         try {
             return Optional.of(
-                    new NodeSchemas.DeviceReplaced(id.value(), local.replace(id).value()));
+                    new Schemas.DeviceReplaced(id.value(), local.replace(id).value()));
         } catch (DeviceException e) {
             String message = String.valueOf(e.getMessage());
             int semicolon = message.lastIndexOf("; ");

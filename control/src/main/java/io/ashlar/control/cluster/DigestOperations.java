@@ -1,6 +1,6 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.Inspection;
@@ -39,12 +39,12 @@ public final class DigestOperations {
         this.local = local;
     }
 
-    public NodeSchemas.Digests digests(
+    public Schemas.Digests digests(
             String group, @Nullable String after, int limit, boolean isCounted) {
         PgId pg = parseGroup(group);
 
         Optional<ChunkId> from = after == null ? Optional.empty() : Optional.of(parseChunk(after));
-        List<NodeSchemas.ChunkDigest> digests = new ArrayList<>();
+        List<Schemas.ChunkDigest> digests = new ArrayList<>();
         ChunkId last = null;
         for (ChunkDevice device : devicesOf(pg)) {
             List<ChunkId> chunks =
@@ -54,7 +54,7 @@ public final class DigestOperations {
                         await(done -> device.digest(pg, chunk, Runnable::run, done::complete));
                 if (digest != 0) {
                     digests.add(
-                            new NodeSchemas.ChunkDigest(
+                            new Schemas.ChunkDigest(
                                     chunk.toString(),
                                     String.format(Locale.ROOT, "%016x", digest),
                                     isCounted ? blocks(device, pg, chunk) : null));
@@ -62,7 +62,7 @@ public final class DigestOperations {
             }
             last = chunks.size() == limit ? chunks.getLast() : last;
         }
-        return new NodeSchemas.Digests(
+        return new Schemas.Digests(
                 local.self().node().value(), pg.toString(), digests, next(last));
     }
 

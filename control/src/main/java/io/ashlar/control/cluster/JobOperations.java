@@ -1,6 +1,6 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
@@ -30,16 +30,16 @@ public final class JobOperations {
     }
 
     /** All retained jobs, oldest first. */
-    public List<ClusterSchemas.Job> list() {
+    public List<Schemas.Job> list() {
         ControlState state = control.current();
         return state.jobs().all().values().stream().map(job -> JobViews.of(state, job)).toList();
     }
 
-    public ClusterSchemas.Job show(String text) {
+    public Schemas.Job show(String text) {
         return show(control.current(), text);
     }
 
-    private static ClusterSchemas.Job show(ControlState state, String text) {
+    private static Schemas.Job show(ControlState state, String text) {
         JobRecord job = state.jobs().all().get(id(text));
         if (job == null) {
             throw ControlException.notFound(
@@ -58,14 +58,14 @@ public final class JobOperations {
         }
     }
 
-    public ClusterSchemas.Job start(ClusterSchemas.StartJob request) {
+    public Schemas.Job start(Schemas.StartJob request) {
         ControlState state = control.current();
         JobKind kind = kind(state, request);
         long id = control.submit(new Command.StartJob(kind, stamps.now())).value();
         return show(control.newest(), Long.toString(id));
     }
 
-    private JobKind kind(ControlState state, ClusterSchemas.StartJob request) {
+    private JobKind kind(ControlState state, Schemas.StartJob request) {
         String kind = request.kind() == null ? "" : request.kind().toUpperCase(Locale.ROOT);
         return switch (kind) {
             case "DRAIN" -> new JobKind.Drain(node(state, request).id());
@@ -82,7 +82,7 @@ public final class JobOperations {
         };
     }
 
-    private static NodeRecord node(ControlState state, ClusterSchemas.StartJob request) {
+    private static NodeRecord node(ControlState state, Schemas.StartJob request) {
         if (request.node() == null) {
             throw ControlException.invalid(
                     "a job of kind " + request.kind() + " is about a node, and none is named",
@@ -101,7 +101,7 @@ public final class JobOperations {
         return new JobKind.Rebuild(node.process());
     }
 
-    private static JobKind flatten(ControlState state, ClusterSchemas.StartJob request) {
+    private static JobKind flatten(ControlState state, Schemas.StartJob request) {
         if (request.volume() == null) {
             throw ControlException.invalid(
                     "a job of kind FLATTEN is about a volume, and none is named", "give 'volume'");
@@ -110,7 +110,7 @@ public final class JobOperations {
         return new JobKind.Flatten(volume.id(), volume.layers().since());
     }
 
-    private JobKind movePool(ControlState state, ClusterSchemas.StartJob request) {
+    private JobKind movePool(ControlState state, Schemas.StartJob request) {
         if (request.volume() == null || request.pool() == null) {
             throw ControlException.invalid(
                     "a job of kind MOVE_POOL is about a volume and a pool, and one is missing",
@@ -123,7 +123,7 @@ public final class JobOperations {
         return JobKind.MovePool.to(volume.id(), pool.id(), base);
     }
 
-    private static Optional<VolumeId> volume(ControlState state, ClusterSchemas.StartJob request) {
+    private static Optional<VolumeId> volume(ControlState state, Schemas.StartJob request) {
         String name = request.volume();
         if (name == null) {
             return Optional.empty();
@@ -137,7 +137,7 @@ public final class JobOperations {
                                         "list the volumes with 'ashlar volume list'")));
     }
 
-    public ClusterSchemas.Job change(String text, Command.ChangeJob.Wish wish) {
+    public Schemas.Job change(String text, Command.ChangeJob.Wish wish) {
         control.submit(new Command.ChangeJob(show(text).id(), wish, stamps.now()));
         return show(control.newest(), text);
     }

@@ -1,6 +1,6 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
@@ -36,7 +36,7 @@ public final class NodeOperations {
     }
 
     /** Sets a node's administrative state, and returns the node. */
-    public NodeSchemas.Node setState(String text, @Nullable String state) {
+    public Schemas.Node setState(String text, @Nullable String state) {
         AdminState setState = adminState(state);
         NodeRecord node = Lookup.node(control.current(), text);
         control.submit(new Command.SetAdminState(node.id(), setState, stamps.now()));
@@ -54,7 +54,7 @@ public final class NodeOperations {
     }
 
     /** Drains a node onto its successor, and returns the node. */
-    public NodeSchemas.Node replace(String text, NodeSchemas.ReplaceNode request) {
+    public Schemas.Node replace(String text, Schemas.ReplaceNode request) {
         if (request.by() == null) {
             throw ControlException.invalid("'by' is missing", "name the node that takes its place");
         }
@@ -66,7 +66,7 @@ public final class NodeOperations {
     }
 
     /** Sets a node's weight or failure domain, and returns the node. */
-    public NodeSchemas.Node set(String text, NodeSchemas.NodeSettings settings) {
+    public Schemas.Node set(String text, Schemas.NodeSettings settings) {
         Integer weight = settings.weight();
         if (weight == null && settings.failureDomain() == null) {
             throw ControlException.invalid(
@@ -95,7 +95,7 @@ public final class NodeOperations {
             }
         }
         NodeId node = Lookup.node(state, text).id();
-        NodeSchemas.Node view = cluster.node(text);
+        Schemas.Node view = cluster.node(text);
         if (view.replicas() + view.planned() + view.volumes() == 0) {
             if (view.up()) {
                 throw ControlException.conflict(

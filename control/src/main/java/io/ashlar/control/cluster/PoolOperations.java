@@ -1,7 +1,6 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.ByteSize;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
@@ -30,18 +29,18 @@ public final class PoolOperations {
     private static final int REPLICAS_DEFAULT = 3;
 
     private final ControlAccess control;
-    private final Supplier<ClusterSchemas.Capacity> capacity;
+    private final Supplier<Schemas.Capacity> capacity;
 
-    public PoolOperations(ControlAccess control, Supplier<ClusterSchemas.Capacity> capacity) {
+    public PoolOperations(ControlAccess control, Supplier<Schemas.Capacity> capacity) {
         this.capacity = capacity;
         this.control = control;
     }
 
-    public List<VolumeSchemas.Pool> list() {
+    public List<Schemas.Pool> list() {
         return views(control.current());
     }
 
-    public VolumeSchemas.Pool show(String name) {
+    public Schemas.Pool show(String name) {
         return named(control.current(), name);
     }
 
@@ -49,7 +48,7 @@ public final class PoolOperations {
      * Creates a pool and places its groups on the current nodes. With fewer failure domains than
      * replicas, the missing replicas are added when more nodes join.
      */
-    public VolumeSchemas.Pool create(VolumeSchemas.CreatePool request) {
+    public Schemas.Pool create(Schemas.CreatePool request) {
         String name = request.name();
         if (name == null || name.isBlank()) {
             throw ControlException.invalid("'name' is missing", "give the pool's name");
@@ -86,16 +85,16 @@ public final class PoolOperations {
     }
 
     /** Changes a pool's settings. */
-    public VolumeSchemas.Pool set(String name, VolumeSchemas.PoolSettings wanted) {
+    public Schemas.Pool set(String name, Schemas.PoolSettings wanted) {
         Optional<Compression> compression =
                 Optional.ofNullable(wanted.compression()).map(PoolOperations::compression);
-        if (wanted.equals(new VolumeSchemas.PoolSettings(null, null, null, null))) {
+        if (wanted.equals(new Schemas.PoolSettings(null, null, null, null))) {
             throw ControlException.invalid(
                     "no setting is given",
                     "give 'compression', 'replicas', 'inSyncMin' or 'placementGroups'");
         }
         ControlState state = control.current();
-        VolumeSchemas.Pool pool = named(state, name);
+        Schemas.Pool pool = named(state, name);
         List<Command> commands = new ArrayList<>();
         if (wanted.placementGroups() != null) {
             commands.add(new Command.SplitPool(pool.id(), wanted.placementGroups()));
@@ -127,8 +126,8 @@ public final class PoolOperations {
     }
 
     /** Copies that fill the disks would stop the writes of all pools. */
-    static void checkSpace(ClusterSchemas.Capacity capacity, String name, int replicas) {
-        for (ClusterSchemas.PoolCapacity pool : capacity.pools()) {
+    static void checkSpace(Schemas.Capacity capacity, String name, int replicas) {
+        for (Schemas.PoolCapacity pool : capacity.pools()) {
             long needed = pool.usedBytes() / pool.replicas() * (replicas - pool.replicas());
             long free = pool.leftBytes() * pool.replicas();
             if (pool.name().equals(name) && needed > free) {
@@ -174,8 +173,8 @@ public final class PoolOperations {
                                 "there is no compression '" + text + "'", "give 'lz4' or 'none'"));
     }
 
-    private static VolumeSchemas.Pool named(ControlState state, String name) {
-        for (VolumeSchemas.Pool pool : views(state)) {
+    private static Schemas.Pool named(ControlState state, String name) {
+        for (Schemas.Pool pool : views(state)) {
             if (pool.name().equals(name)) {
                 return pool;
             }
@@ -184,7 +183,7 @@ public final class PoolOperations {
                 "there is no pool '" + name + "'", "list the pools with 'ashlar pool list'");
     }
 
-    private static List<VolumeSchemas.Pool> views(ControlState state) {
+    private static List<Schemas.Pool> views(ControlState state) {
         return new ClusterViews(state, Map.of(), Set.of()).pools();
     }
 }

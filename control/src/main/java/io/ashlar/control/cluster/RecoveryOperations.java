@@ -1,6 +1,6 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.RecoverySchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
@@ -27,7 +27,7 @@ public final class RecoveryOperations {
     }
 
     /** Works without a leader, when it is needed most. */
-    public RecoverySchemas.Backup backup() {
+    public Schemas.Backup backup() {
         boolean isCurrent = control.isInTouch();
         ControlState state = isCurrent ? control.current() : control.newest();
         if (!state.isFounded()) {
@@ -37,7 +37,7 @@ public final class RecoveryOperations {
         }
         long now = control.env().millis();
         byte[] file = RecoveryFiles.encode(new StateBackup(state, now, local.term()));
-        return new RecoverySchemas.Backup(
+        return new Schemas.Backup(
                 state.clusterId(),
                 state.index(),
                 Timestamps.of(now),
@@ -45,11 +45,11 @@ public final class RecoveryOperations {
                 Base64.getEncoder().encodeToString(file));
     }
 
-    public RecoverySchemas.RecoveryStatus show() {
+    public Schemas.RecoveryStatus show() {
         return view(control.current());
     }
 
-    public RecoverySchemas.RecoveryStatus release(RecoverySchemas.ReleaseVolumes request) {
+    public Schemas.RecoveryStatus release(Schemas.ReleaseVolumes request) {
         List<String> names = request.volumes() == null ? List.of() : request.volumes();
         boolean all = Boolean.TRUE.equals(request.all());
         if (all != names.isEmpty()) {
@@ -65,26 +65,26 @@ public final class RecoveryOperations {
         return view(control.newest());
     }
 
-    public RecoverySchemas.RecoveryStatus finish() {
+    public Schemas.RecoveryStatus finish() {
         control.submit(new Command.FinishRecovery());
         return view(control.newest());
     }
 
-    private static RecoverySchemas.RecoveryStatus view(ControlState state) {
+    private static Schemas.RecoveryStatus view(ControlState state) {
         Recovery recovery = state.recovery();
         boolean isRecovered = recovery.generation() > 0;
-        return new RecoverySchemas.RecoveryStatus(
+        return new Schemas.RecoveryStatus(
                 isRecovered ? Timestamps.of(recovery.generation()) : null,
                 isRecovered ? Timestamps.of(recovery.stateMillis()) : null,
                 recovery.isOpen(),
                 recovery.heldVolumes(state).stream()
                         .map(volume ->
-                                new RecoverySchemas.HeldVolume(
+                                new Schemas.HeldVolume(
                                         volume.name(),
                                         recovery.held().getOrDefault(volume.id(), Set.of()).stream()
                                                 .sorted()
                                                 .map(hold ->
-                                                        new RecoverySchemas.HoldReason(
+                                                        new Schemas.HoldReason(
                                                                 hold.name(), hold.text()))
                                                 .toList()))
                         .toList());

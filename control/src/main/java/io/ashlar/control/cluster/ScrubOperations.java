@@ -1,7 +1,6 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.metadata.state.ControlState;
@@ -24,11 +23,11 @@ public final class ScrubOperations {
         this.cluster = cluster;
     }
 
-    public ClusterSchemas.ScrubState state() {
-        SortedMap<Integer, ClusterSchemas.NodeScrub> nodes = new TreeMap<>();
-        for (Map.Entry<NodeId, NodeSchemas.Local> answer :
+    public Schemas.ScrubState state() {
+        SortedMap<Integer, Schemas.NodeScrub> nodes = new TreeMap<>();
+        for (Map.Entry<NodeId, Schemas.Local> answer :
                 cluster.answers(control.newestKnown()).entrySet()) {
-            ClusterSchemas.NodeScrub scrub = answer.getValue().scrub();
+            Schemas.NodeScrub scrub = answer.getValue().scrub();
             if (scrub != null) {
                 nodes.put(answer.getKey().value(), scrub);
             }
@@ -37,6 +36,6 @@ public final class ScrubOperations {
         boolean runs =
                 nodes.values().stream().anyMatch(n -> n.running() + n.waiting() > 0)
                         || state.jobs().open().anyMatch(job -> job.kind() instanceof JobKind.Scrub);
-        return new ClusterSchemas.ScrubState(runs, state.placementGroups().size(), nodes);
+        return new Schemas.ScrubState(runs, state.placementGroups().size(), nodes);
     }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.metadata.command.Command;
@@ -17,12 +17,12 @@ public final class SettingsOperations {
         this.control = control;
     }
 
-    public ClusterSchemas.Settings show() {
+    public Schemas.Settings show() {
         return view(control.current());
     }
 
     /** Changes the settings that the request names. */
-    public ClusterSchemas.Settings change(ClusterSchemas.Settings request) {
+    public Schemas.Settings change(Schemas.Settings request) {
         ControlState state = control.current();
         ClusterSettings present = state.settings();
         Long away = request.awaySeconds();
@@ -66,9 +66,9 @@ public final class SettingsOperations {
         return view(control.newest());
     }
 
-    private static ClusterSchemas.Settings view(ControlState state) {
+    private static Schemas.Settings view(ControlState state) {
         ClusterSettings settings = state.settings();
-        return new ClusterSchemas.Settings(
+        return new Schemas.Settings(
                 settings.away().toSeconds(),
                 settings.movesPerNodeMax(),
                 settings.rebalances(),

@@ -1,7 +1,7 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.NodeSchemas.StopObstacle;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.StopObstacle;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.checks.ClusterSurvey;
 import io.ashlar.control.checks.HealthCode;
@@ -40,7 +40,7 @@ public final class StopCheckOperations {
      * @param list node ids, separated by commas
      * @throws ControlException if this node cannot confirm that its view is current
      */
-    public NodeSchemas.StopCheck check(@Nullable String list) {
+    public Schemas.StopCheck check(@Nullable String list) {
         if (list == null || !list.matches("[0-9,]+")) {
             throw ControlException.invalid(
                     "'nodes' is not a list of node ids", "write for example nodes=2,5");
@@ -57,7 +57,7 @@ public final class StopCheckOperations {
         for (Pool pool : state.pools().values()) {
             checkPool(state, pool, health, stopped).ifPresent(obstacles::add);
         }
-        return new NodeSchemas.StopCheck(obstacles.isEmpty(), List.copyOf(stopped), obstacles);
+        return new Schemas.StopCheck(obstacles.isEmpty(), List.copyOf(stopped), obstacles);
     }
 
     private static Optional<StopObstacle> checkQuorum(Quorum now, Set<Integer> stopped) {

@@ -1,6 +1,6 @@
 package io.ashlar.control.cluster;
 
-import io.ashlar.api.UpgradeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.views.UpgradeViews;
 import io.ashlar.metadata.command.Command;
@@ -18,23 +18,23 @@ public final class UpgradeOperations {
     }
 
     /** Works without a leader. */
-    public UpgradeSchemas.Upgrade show() {
+    public Schemas.Upgrade show() {
         ControlState state = control.newestKnown();
-        return new UpgradeSchemas.Upgrade(
+        return new Schemas.Upgrade(
                 UpgradeViews.phase(state),
                 UpgradeViews.formats(state),
                 state.versions().newestOfAny(),
                 UpgradeViews.lacking(state),
                 cluster.views(state).nodes().stream()
                         .map(node ->
-                                new UpgradeSchemas.NodeBuild(node.id(), node.up(), node.build()))
+                                new Schemas.NodeBuild(node.id(), node.up(), node.build()))
                         .toList());
     }
 
     /** Aims at the newest version of any node, so that a refusal names the nodes that lack it. */
-    public UpgradeSchemas.Finalized finalizeUpgrade() {
+    public Schemas.Finalized finalizeUpgrade() {
         Versions before = control.current().versions();
         control.submit(new Command.FinalizeUpgrade(before.newestOfAny()));
-        return new UpgradeSchemas.Finalized(before.active(), control.newest().versions().active());
+        return new Schemas.Finalized(before.active(), control.newest().versions().active());
     }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.control.contents;
 
-import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.Sizes;
 import io.ashlar.replication.ChunkChanges;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ final class ExtentList {
     private final long from;
     private final long end;
     private final int max;
-    private final List<SnapshotSchemas.Extent> extents = new ArrayList<>();
+    private final List<Schemas.Extent> extents = new ArrayList<>();
 
     /** Where the next page begins, once this one is full. */
     private @Nullable Long next;
@@ -54,24 +54,24 @@ final class ExtentList {
         if (first >= last || next != null) {
             return;
         }
-        SnapshotSchemas.Extent former = extents.isEmpty() ? null : extents.getLast();
+        Schemas.Extent former = extents.isEmpty() ? null : extents.getLast();
         if (former != null
                 && former.kind().equals(kind)
                 && former.offset() + former.length() == first) {
             extents.removeLast();
-            extents.add(new SnapshotSchemas.Extent(former.offset(), last - former.offset(), kind));
+            extents.add(new Schemas.Extent(former.offset(), last - former.offset(), kind));
         } else if (extents.size() == max) {
             next = first;
         } else {
-            extents.add(new SnapshotSchemas.Extent(first, last - first, kind));
+            extents.add(new Schemas.Extent(first, last - first, kind));
         }
     }
 
     /**
      * @param looked the offset up to which the volume was scanned
      */
-    SnapshotSchemas.Extents page(long looked) {
-        return new SnapshotSchemas.Extents(
+    Schemas.Extents page(long looked) {
+        return new Schemas.Extents(
                 extents, next != null ? next : looked < end ? looked : null);
     }
 }

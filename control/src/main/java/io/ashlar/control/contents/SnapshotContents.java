@@ -1,6 +1,6 @@
 package io.ashlar.control.contents;
 
-import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.Crc32c;
 import io.ashlar.common.Payload;
@@ -113,7 +113,7 @@ public final class SnapshotContents {
     // ---- extents
 
     /** One page of allocated extents, or of differences from another snapshot. */
-    public SnapshotSchemas.Extents extents(
+    public Schemas.Extents extents(
             String volume, String name, @Nullable String from, long offset, int limit) {
         ControlState state = control.current();
         Found found = find(state, volume, name);
@@ -128,7 +128,7 @@ public final class SnapshotContents {
      * @param layer the snapshot's newest layer
      * @param offset where to start
      */
-    public SnapshotSchemas.Extents sinceBase(
+    public Schemas.Extents sinceBase(
             ControlState state, VolumeRecord volume, long layer, long offset) {
         Found now = new Found(volume, volume.layer(), volume.bytes());
         return extents(state, now, new Found(volume, layer, volume.bytes()), offset, 1);
@@ -148,7 +148,7 @@ public final class SnapshotContents {
         Found found = new Found(volume, newer.layer(), newer.bytes());
         Found base = new Found(volume, older.layer(), older.bytes());
         for (Long next = offset; next != null; ) {
-            SnapshotSchemas.Extents page = extents(state, found, base, next, 1);
+            Schemas.Extents page = extents(state, found, base, next, 1);
             if (!page.extents().isEmpty()) {
                 return true;
             }
@@ -168,8 +168,8 @@ public final class SnapshotContents {
         long end = control.env().nanos() + SCAN_MAX.toNanos();
         for (Long next = offset; next != null; ) {
             ChangeRequest.checkTimeOfCurrent();
-            SnapshotSchemas.Extents page = extents(state, found, null, next, EXTENTS_MAX);
-            for (SnapshotSchemas.Extent extent : page.extents()) {
+            Schemas.Extents page = extents(state, found, null, next, EXTENTS_MAX);
+            for (Schemas.Extent extent : page.extents()) {
                 long stop = extent.offset() + extent.length();
                 for (long at = extent.offset(); at < stop; at += PIECE_BYTES_MAX) {
                     if (control.env().nanos() > end) {
@@ -210,7 +210,7 @@ public final class SnapshotContents {
         return base;
     }
 
-    private SnapshotSchemas.Extents extents(
+    private Schemas.Extents extents(
             ControlState state, Found found, @Nullable Found base, long offset, int limit) {
         Page page =
                 scan(
@@ -230,7 +230,7 @@ public final class SnapshotContents {
     }
 
     /** Allocated space in one page of a volume; chunks of the first layer count in full. */
-    public SnapshotSchemas.SpacePart usedSpace(String volume, long offset) {
+    public Schemas.SpacePart usedSpace(String volume, long offset) {
         ControlState state = control.current();
         VolumeRecord record = Lookup.volume(state, volume);
         Found now = new Found(record, record.layer(), record.bytes());
@@ -243,7 +243,7 @@ public final class SnapshotContents {
     }
 
     /** Space that only this snapshot references, in one page of the volume. */
-    public SnapshotSchemas.SpacePart ownSpace(String volume, String name, long offset) {
+    public Schemas.SpacePart ownSpace(String volume, String name, long offset) {
         ControlState state = control.current();
         Found found = find(state, volume, name);
         return space(
@@ -253,14 +253,14 @@ public final class SnapshotContents {
                 (pg, chunk, count) -> new PgRequest.ListOwn(pg, found.chunk(chunk), count));
     }
 
-    private SnapshotSchemas.SpacePart space(
+    private Schemas.SpacePart space(
             ControlState state, Found found, long offset, Query question) {
         Page page = scan(state, found, Lookup.offset(offset, found.bytes()), question);
         long blocks = 0;
         for (ChunkChanges chunk : page.chunks().values()) {
             blocks += chunk.data().cardinality();
         }
-        return new SnapshotSchemas.SpacePart(
+        return new Schemas.SpacePart(
                 blocks * Sizes.BLOCK_BYTES, page.end() < found.bytes() ? page.end() : null);
     }
 
@@ -306,7 +306,7 @@ public final class SnapshotContents {
     }
 
     /** One page of a snapshot's allocated extents, or of its differences from an older one. */
-    public SnapshotSchemas.Extents extents(
+    public Schemas.Extents extents(
             VolumeId volume, SnapshotRecord snapshot, @Nullable SnapshotRecord base, long offset) {
         ControlState state = control.newest();
         return extents(

@@ -1,6 +1,6 @@
 package io.ashlar.control.core;
 
-import io.ashlar.api.AccessSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Projects;
 import io.ashlar.metadata.state.Role;
@@ -74,9 +74,9 @@ public record Caller(String address, String user, String token, Grant grant) {
     }
 
     /** The response of {@code GET /v1/identity}. */
-    public AccessSchemas.Identity identity() {
+    public Schemas.Identity identity() {
         String role = grant instanceof ByRole(Role granted, _) ? granted.label() : JOIN_ROLE;
-        return new AccessSchemas.Identity(
+        return new Schemas.Identity(
                 role, token.isEmpty() ? null : token, project().isEmpty() ? null : project());
     }
 

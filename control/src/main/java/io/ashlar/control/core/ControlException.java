@@ -1,6 +1,6 @@
 package io.ashlar.control.core;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.metadata.command.Outcome;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +26,12 @@ public final class ControlException extends RuntimeException {
     }
 
     private final Kind kind;
-    private final ClusterSchemas.Failure failure;
+    private final Schemas.Failure failure;
 
     public ControlException(Kind kind, String code, String message, String remedy) {
         super(message);
         this.kind = kind;
-        this.failure = new ClusterSchemas.Failure(code, message, remedy);
+        this.failure = new Schemas.Failure(code, message, remedy);
     }
 
     public static ControlException invalid(String message, String remedy) {
@@ -126,7 +126,7 @@ public final class ControlException extends RuntimeException {
         return kind == other;
     }
 
-    public ClusterSchemas.Failure failure() {
+    public Schemas.Failure failure() {
         return failure;
     }
 }

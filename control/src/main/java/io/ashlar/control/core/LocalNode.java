@@ -1,7 +1,7 @@
 package io.ashlar.control.core;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
@@ -107,7 +107,7 @@ public interface LocalNode {
     Growth growth();
 
     /** What this node has yet to copy to learners, if anything. */
-    Optional<ClusterSchemas.Copying> copying();
+    Optional<Schemas.Copying> copying();
 
     /** Health conditions that only this node can see. */
     List<Condition> conditions();

@@ -1,8 +1,6 @@
 package io.ashlar.control.core;
 
-import io.ashlar.api.BackupSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.NodeRecord;
@@ -12,15 +10,15 @@ import java.util.Map;
 /** Queries to the other nodes. */
 public interface Peers {
     /** Queries all nodes in parallel, for at most a second. Nodes that do not reply are omitted. */
-    Map<NodeId, NodeSchemas.Local> ask(Collection<NodeRecord> nodes);
+    Map<NodeId, Schemas.Local> ask(Collection<NodeRecord> nodes);
 
     /** Like {@link #ask}, for each node's own capacity, counters, paths or join tokens. */
     <T> Map<NodeId, T> get(Collection<NodeRecord> nodes, Class<T> report);
 
     /** Like {@link #ask}, for a volume's fence certificates. */
-    Map<NodeId, VolumeSchemas.FenceProof> fenceProofs(
+    Map<NodeId, Schemas.FenceProof> fenceProofs(
             Collection<NodeRecord> nodes, VolumeId volume);
 
     /** Has a node try a backup repository. Throws a {@link ControlException} without a reply. */
-    BackupSchemas.RepositoryCheck checkRepository(NodeRecord node, String repository);
+    Schemas.RepositoryCheck checkRepository(NodeRecord node, String repository);
 }

@@ -1,8 +1,8 @@
 package io.ashlar.control.health;
 
-import io.ashlar.api.ClusterSchemas.Job;
-import io.ashlar.api.HealthSchemas.Condition;
-import io.ashlar.api.HealthSchemas.HealthReport;
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.api.Schemas.HealthReport;
+import io.ashlar.api.Schemas.Job;
 import io.ashlar.control.checks.ClusterSurvey;
 import io.ashlar.control.checks.HealthChecks;
 import io.ashlar.control.checks.Severity;

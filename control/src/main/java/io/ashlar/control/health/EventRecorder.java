@@ -1,6 +1,6 @@
 package io.ashlar.control.health;
 
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.control.checks.ClusterSurvey;
 import io.ashlar.control.checks.HealthChecks;
 import io.ashlar.control.checks.Severity;

@@ -1,6 +1,6 @@
 package io.ashlar.control.health;
 
-import io.ashlar.api.HealthSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.checks.HealthChecks;
 import io.ashlar.control.checks.HealthCode;
 import io.ashlar.control.checks.Severity;
@@ -37,18 +37,18 @@ public final class HealthOperations {
         this.local = local;
     }
 
-    public HealthSchemas.HealthReport report() {
+    public Schemas.HealthReport report() {
         return HealthChecks.report(cluster.survey(control.newestKnown()));
     }
 
-    public List<HealthSchemas.ClusterEvent> events() {
+    public List<Schemas.ClusterEvent> events() {
         return control.newestKnown().administration().eventLog().events().stream()
                 .map(HealthOperations::view)
                 .toList();
     }
 
-    private static HealthSchemas.ClusterEvent view(ClusterEvent event) {
-        return new HealthSchemas.ClusterEvent(
+    private static Schemas.ClusterEvent view(ClusterEvent event) {
+        return new Schemas.ClusterEvent(
                 event.code(),
                 (event.isCritical() ? Severity.CRITICAL : Severity.WARNING).name(),
                 event.subject(),
@@ -69,7 +69,7 @@ public final class HealthOperations {
                 + ProjectMetrics.of(ProjectViews.visible(control.unfiltered()));
     }
 
-    public HealthSchemas.Mute mute(String code, HealthSchemas.SetMute request) {
+    public Schemas.Mute mute(String code, Schemas.SetMute request) {
         Long seconds = request.seconds();
         if (seconds == null || seconds < 1 || seconds > MUTE_MAX.toSeconds()) {
             throw ControlException.invalid(

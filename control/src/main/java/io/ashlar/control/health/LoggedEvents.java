@@ -3,7 +3,7 @@ package io.ashlar.control.health;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.Clock;
 import io.ashlar.common.LogMarkers;
 import io.ashlar.common.NodeId;

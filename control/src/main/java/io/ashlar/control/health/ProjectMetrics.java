@@ -1,6 +1,6 @@
 package io.ashlar.control.health;
 
-import io.ashlar.api.ProjectSchemas;
+import io.ashlar.api.Schemas;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +9,7 @@ public final class ProjectMetrics {
     private ProjectMetrics() {}
 
     /** Empty without projects. */
-    public static String of(List<ProjectSchemas.Project> projects) {
+    public static String of(List<Schemas.Project> projects) {
         if (projects.isEmpty()) {
             return "";
         }
@@ -20,7 +20,7 @@ public final class ProjectMetrics {
             samples(
                     text,
                     project.name(),
-                    new ProjectSchemas.Quotas(
+                    new Schemas.Quotas(
                             used.bytes(), used.volumes(), used.snapshots(), used.hosts()));
         }
         text.gauge("ashlar_project_quota", "what a project may have; absent if unlimited");
@@ -28,7 +28,7 @@ public final class ProjectMetrics {
         return text.toString();
     }
 
-    private static void samples(PrometheusText text, String project, ProjectSchemas.Quotas values) {
+    private static void samples(PrometheusText text, String project, Schemas.Quotas values) {
         sample(text, project, "bytes", values.bytes());
         sample(text, project, "volumes", values.volumes());
         sample(text, project, "snapshots", values.snapshots());

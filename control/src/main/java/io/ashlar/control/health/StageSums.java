@@ -1,6 +1,6 @@
 package io.ashlar.control.health;
 
-import io.ashlar.api.StatisticsSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.StageTimes;
 import io.ashlar.common.StageTimes.Span;
 import io.ashlar.common.VolumeId;
@@ -22,7 +22,7 @@ record StageSums(List<Long> sums) {
 
     /** The difference between two samples from the same process. */
     static SortedMap<VolumeId, StageSums> between(
-            StatisticsSchemas.OwnerCounts then, StatisticsSchemas.OwnerCounts now) {
+            Schemas.OwnerCounts then, Schemas.OwnerCounts now) {
         SortedMap<VolumeId, StageSums> added = new TreeMap<>();
         now.volumes().forEach(v -> added.put(new VolumeId(v.volume()), new StageSums(v.stages())));
         then.volumes()
@@ -63,14 +63,14 @@ record StageSums(List<Long> sums) {
     }
 
     /** The latency breakdown of reads or of writes. */
-    StatisticsSchemas.Stages of(boolean isRead) {
+    Schemas.Stages of(boolean isRead) {
         double ingress = millis(Span.INGRESS, isRead);
         double owner = millis(Span.OWNER, isRead);
         double asked = millis(Span.GROUP_ASKED, isRead);
         double group = millis(Span.GROUP, isRead);
         double device = millis(Span.DEVICE, isRead);
         double copies = millis(Span.COPIES, isRead);
-        return new StatisticsSchemas.Stages(
+        return new Schemas.Stages(
                 rounded(millis(Span.HOST_DATA, isRead)),
                 rounded(ingress - owner),
                 rounded(owner - asked),

@@ -1,6 +1,6 @@
 package io.ashlar.control.health;
 
-import io.ashlar.api.StatisticsSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
@@ -71,34 +71,34 @@ public final class StatisticsOperations {
     }
 
     /** Statistics of all volumes, and of each node as an owner. */
-    public StatisticsSchemas.Activity all(int seconds) {
+    public Schemas.Activity all(int seconds) {
         SortedMap<NodeId, Counted> counted = measure(seconds);
         ControlState state = control.newest();
         boolean seesAll = ProjectContext.project().isEmpty();
-        List<StatisticsSchemas.NodeActivity> nodes = new ArrayList<>();
+        List<Schemas.NodeActivity> nodes = new ArrayList<>();
         counted.forEach((node, counts) -> {
             Totals totals = new Totals();
             counts.total().keySet().stream()
                     .filter(volume -> seesAll || state.volumes().containsKey(volume))
                     .forEach(volume -> totals.add(counts, volume));
             nodes.add(
-                    new StatisticsSchemas.NodeActivity(
+                    new Schemas.NodeActivity(
                             node.value(),
                             totals.queueDepth(),
                             totals.of(IoKind.READ),
                             totals.of(IoKind.WRITE),
                             totals.of(IoKind.OTHER)));
         });
-        List<StatisticsSchemas.VolumeActivity> volumes = new ArrayList<>();
+        List<Schemas.VolumeActivity> volumes = new ArrayList<>();
         for (VolumeRecord volume : state.volumes().values()) {
             if (!volume.isTrashed()) {
                 volumes.add(activity(volume, counted));
             }
         }
-        return new StatisticsSchemas.Activity(seconds, nodes, volumes);
+        return new Schemas.Activity(seconds, nodes, volumes);
     }
 
-    public StatisticsSchemas.VolumeActivity volume(String name, int seconds) {
+    public Schemas.VolumeActivity volume(String name, int seconds) {
         VolumeId volume = Lookup.volume(control.current(), name).id();
         SortedMap<NodeId, Counted> counted = measure(seconds);
         VolumeRecord now = control.newest().volumes().get(volume);
@@ -110,11 +110,11 @@ public final class StatisticsOperations {
         return activity(now, counted);
     }
 
-    private static StatisticsSchemas.VolumeActivity activity(
+    private static Schemas.VolumeActivity activity(
             VolumeRecord volume, SortedMap<NodeId, Counted> counted) {
         Totals totals = new Totals();
         counted.values().forEach(counts -> totals.add(counts, volume.id()));
-        return new StatisticsSchemas.VolumeActivity(
+        return new Schemas.VolumeActivity(
                 volume.name(),
                 volume.owner().node().value(),
                 totals.queueDepth(),
@@ -124,7 +124,7 @@ public final class StatisticsOperations {
     }
 
     private SortedMap<NodeId, Counted> measure(int seconds) {
-        SortedMap<NodeId, StatisticsSchemas.OwnerCounts> before = ask();
+        SortedMap<NodeId, Schemas.OwnerCounts> before = ask();
         try {
             pause.take(Duration.ofSeconds(seconds));
         } catch (InterruptedException e) {
@@ -138,7 +138,7 @@ public final class StatisticsOperations {
     }
 
     private static Counted counted(
-            StatisticsSchemas.@Nullable OwnerCounts then, StatisticsSchemas.OwnerCounts now) {
+            Schemas.@Nullable OwnerCounts then, Schemas.OwnerCounts now) {
         SortedMap<VolumeId, IoSample> total = samples(now);
         if (then == null
                 || !then.incarnation().equals(now.incarnation())
@@ -156,19 +156,19 @@ public final class StatisticsOperations {
                 StageSums.between(then, now));
     }
 
-    private SortedMap<NodeId, StatisticsSchemas.OwnerCounts> ask() {
+    private SortedMap<NodeId, Schemas.OwnerCounts> ask() {
         ControlState state = control.newestKnown();
         NodeId self = local.self().node();
         List<NodeRecord> others =
                 state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
-        SortedMap<NodeId, StatisticsSchemas.OwnerCounts> answers =
-                new TreeMap<>(peers.get(others, StatisticsSchemas.OwnerCounts.class));
+        SortedMap<NodeId, Schemas.OwnerCounts> answers =
+                new TreeMap<>(peers.get(others, Schemas.OwnerCounts.class));
         answers.put(self, local());
         return answers;
     }
 
     /** This process's counters. */
-    public StatisticsSchemas.OwnerCounts local() {
+    public Schemas.OwnerCounts local() {
         SortedMap<VolumeId, IoSample> owned = local.moves().statistics();
         Set<VolumeId> known = control.newest().volumes().keySet();
         SortedMap<VolumeId, List<Long>> stages =
@@ -177,11 +177,11 @@ public final class StatisticsOperations {
                         local.groupStages().sample(known));
         SortedSet<VolumeId> busy = new TreeSet<>(owned.keySet());
         busy.addAll(stages.keySet());
-        List<StatisticsSchemas.VolumeCounts> volumes = new ArrayList<>();
+        List<Schemas.VolumeCounts> volumes = new ArrayList<>();
         for (VolumeId volume : busy) {
             IoSample sample = owned.getOrDefault(volume, IoSample.NONE);
             volumes.add(
-                    new StatisticsSchemas.VolumeCounts(
+                    new Schemas.VolumeCounts(
                             volume.value(),
                             sample.queueDepth(),
                             counts(sample.of(IoKind.READ)),
@@ -189,24 +189,24 @@ public final class StatisticsOperations {
                             counts(sample.of(IoKind.OTHER)),
                             stages.getOrDefault(volume, List.of())));
         }
-        return new StatisticsSchemas.OwnerCounts(
+        return new Schemas.OwnerCounts(
                 local.self().node().value(),
                 Long.toHexString(local.self().incarnation()),
                 local.clockNanos(),
                 volumes);
     }
 
-    private static StatisticsSchemas.IoCounts counts(IoSample.Done done) {
+    private static Schemas.IoCounts counts(IoSample.Done done) {
         List<Long> buckets = new ArrayList<>();
         done.buckets()
                 .forEach((bucket, count) -> {
                     buckets.add((long) bucket);
                     buckets.add(count);
                 });
-        return new StatisticsSchemas.IoCounts(done.bytes(), done.nanos(), buckets);
+        return new Schemas.IoCounts(done.bytes(), done.nanos(), buckets);
     }
 
-    private static IoSample sample(StatisticsSchemas.VolumeCounts counts) {
+    private static IoSample sample(Schemas.VolumeCounts counts) {
         Map<IoKind, IoSample.Done> byKind = new EnumMap<>(IoKind.class);
         byKind.put(IoKind.READ, done(counts.reads()));
         byKind.put(IoKind.WRITE, done(counts.writes()));
@@ -214,7 +214,7 @@ public final class StatisticsOperations {
         return new IoSample(counts.queueDepth(), byKind);
     }
 
-    private static IoSample.Done done(StatisticsSchemas.IoCounts counts) {
+    private static IoSample.Done done(Schemas.IoCounts counts) {
         SortedMap<Integer, Long> buckets = new TreeMap<>();
         for (int i = 0; i + 1 < counts.buckets().size(); i += 2) {
             buckets.put(counts.buckets().get(i).intValue(), counts.buckets().get(i + 1));
@@ -222,7 +222,7 @@ public final class StatisticsOperations {
         return new IoSample.Done(counts.bytes(), counts.nanos(), buckets);
     }
 
-    private static SortedMap<VolumeId, IoSample> samples(StatisticsSchemas.OwnerCounts counts) {
+    private static SortedMap<VolumeId, IoSample> samples(Schemas.OwnerCounts counts) {
         SortedMap<VolumeId, IoSample> samples = new TreeMap<>();
         counts.volumes().forEach(v -> samples.put(new VolumeId(v.volume()), sample(v)));
         return samples;
@@ -252,11 +252,11 @@ public final class StatisticsOperations {
             return total.queueDepth();
         }
 
-        StatisticsSchemas.IoActivity of(IoKind kind) {
+        Schemas.IoActivity of(IoKind kind) {
             IoSample.Done done = recent.of(kind);
             long operations = done.operations();
             boolean isIdle = operations == 0;
-            return new StatisticsSchemas.IoActivity(
+            return new Schemas.IoActivity(
                     rounded(perSecond.getOrDefault(kind, 0.0)),
                     rounded(bytesPerSecond.getOrDefault(kind, 0.0)),
                     isIdle ? null : millis(done.nanos() / operations),

@@ -1,6 +1,6 @@
 package io.ashlar.control.hosts;
 
-import io.ashlar.api.HostSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.InitiatorName;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
@@ -27,11 +27,11 @@ public final class HostGroupOperations {
         this.mapper = mapper;
     }
 
-    public List<HostSchemas.HostGroup> list() {
+    public List<Schemas.HostGroup> list() {
         return ClusterViews.plain(control.current()).hostGroups();
     }
 
-    public HostSchemas.HostGroup show(String name) {
+    public Schemas.HostGroup show(String name) {
         ControlState state = control.current();
         HostGroup group = state.hostGroups().get(name);
         if (group == null) {
@@ -42,7 +42,7 @@ public final class HostGroupOperations {
         return ClusterViews.plain(state).hostGroup(group);
     }
 
-    public HostSchemas.HostGroup create(HostSchemas.CreateHostGroup request) {
+    public Schemas.HostGroup create(Schemas.CreateHostGroup request) {
         String name = request.name();
         if (name == null || name.isBlank()) {
             throw ControlException.invalid("'name' is missing", "give the host group a name");
@@ -55,7 +55,7 @@ public final class HostGroupOperations {
         control.submit(new Command.DeleteHostGroup(name));
     }
 
-    public HostSchemas.HostGroup add(String name, String host) {
+    public Schemas.HostGroup add(String name, String host) {
         control.submit(new Command.JoinHostGroup(name, InitiatorName.parse(host)));
         return show(name);
     }
@@ -70,7 +70,7 @@ public final class HostGroupOperations {
                 });
     }
 
-    public HostSchemas.GroupMapping map(String name, String volume, HostSchemas.MapVolume request) {
+    public Schemas.GroupMapping map(String name, String volume, Schemas.MapVolume request) {
         return mapper.map(MappingTarget.group(name), volume, request);
     }
 

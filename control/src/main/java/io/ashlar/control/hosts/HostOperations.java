@@ -1,6 +1,6 @@
 package io.ashlar.control.hosts;
 
-import io.ashlar.api.HostSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.InitiatorName;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
@@ -27,11 +27,11 @@ public final class HostOperations {
         this.mapper = mapper;
     }
 
-    public List<HostSchemas.Host> list() {
+    public List<Schemas.Host> list() {
         return ClusterViews.plain(control.current()).hosts();
     }
 
-    public HostSchemas.Host show(String host) {
+    public Schemas.Host show(String host) {
         String name = InitiatorName.parse(host);
         ControlState state = control.current();
         if (!state.hosts().containsKey(name)) {
@@ -41,7 +41,7 @@ public final class HostOperations {
         return ClusterViews.plain(state).host(name);
     }
 
-    public HostSchemas.Host create(HostSchemas.CreateHost request) {
+    public Schemas.Host create(Schemas.CreateHost request) {
         if (request.name() == null || request.name().isBlank()) {
             throw ControlException.invalid("'name' is missing", "give the host's initiator name");
         }
@@ -58,7 +58,7 @@ public final class HostOperations {
         return show(name);
     }
 
-    public HostSchemas.Host addNqn(String host, String nqn, boolean force) {
+    public Schemas.Host addNqn(String host, String nqn, boolean force) {
         String name = InitiatorName.parse(host);
         if (!InitiatorName.isNqn(nqn)) {
             throw ControlException.invalid(
@@ -70,7 +70,7 @@ public final class HostOperations {
         return show(name);
     }
 
-    public HostSchemas.Host removeNqn(String host, String nqn) {
+    public Schemas.Host removeNqn(String host, String nqn) {
         String name = InitiatorName.parse(host);
         unmapping.submit(
                 new Command.SetNqn(name, nqn, false),
@@ -86,7 +86,7 @@ public final class HostOperations {
     }
 
     /** Answers a fence only when none of the host's I/O can take effect any more. */
-    public HostSchemas.Host fence(String host, boolean isFenced) {
+    public Schemas.Host fence(String host, boolean isFenced) {
         String name = InitiatorName.parse(host);
         control.submit(new Command.FenceHost(name, isFenced));
         if (isFenced) {
@@ -106,14 +106,14 @@ public final class HostOperations {
         control.submit(new Command.DeleteHost(InitiatorName.parse(name)));
     }
 
-    public List<HostSchemas.Mapping> mappings() {
+    public List<Schemas.Mapping> mappings() {
         return ClusterViews.plain(control.current()).mappings();
     }
 
-    public HostSchemas.Mapping map(String name, String volume, HostSchemas.MapVolume request) {
+    public Schemas.Mapping map(String name, String volume, Schemas.MapVolume request) {
         String host = InitiatorName.parse(name);
-        HostSchemas.GroupMapping made = mapper.map(MappingTarget.host(host), volume, request);
-        return new HostSchemas.Mapping(
+        Schemas.GroupMapping made = mapper.map(MappingTarget.host(host), volume, request);
+        return new Schemas.Mapping(
                 host, volume, made.lun(), null, made.readOnly(), made.exclusive());
     }
 
@@ -123,7 +123,7 @@ public final class HostOperations {
     }
 
     /** Maps a volume to every host, registered or not. */
-    public HostSchemas.GroupMapping mapToEvery(String volume, HostSchemas.MapVolume request) {
+    public Schemas.GroupMapping mapToEvery(String volume, Schemas.MapVolume request) {
         return mapper.map(MappingTarget.ANY_HOST, volume, request);
     }
 

@@ -1,6 +1,6 @@
 package io.ashlar.control.hosts;
 
-import io.ashlar.api.HostSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.InitiatorName;
 import io.ashlar.common.NvmeKey;
@@ -36,7 +36,7 @@ public final class HostSecretOperations {
         this.lockouts = new Lockouts(control);
     }
 
-    public HostSchemas.Host setChap(String host, HostSchemas.HostChap request, boolean force) {
+    public Schemas.Host setChap(String host, Schemas.HostChap request, boolean force) {
         String name = InitiatorName.parse(host);
         if (request.secret() == null) {
             throw ControlException.invalid(
@@ -75,14 +75,14 @@ public final class HostSecretOperations {
         }
     }
 
-    public HostSchemas.Host removeChap(String host, boolean force) {
+    public Schemas.Host removeChap(String host, boolean force) {
         String name = InitiatorName.parse(host);
         lockouts.checkSecrets(name, before -> before.withClear(Optional.empty()), force);
         control.submit(new Command.SetChap(name, Optional.empty()));
         return hosts.show(name);
     }
 
-    public HostSchemas.Host setDhchap(String host, HostSchemas.HostDhchap request, boolean force) {
+    public Schemas.Host setDhchap(String host, Schemas.HostDhchap request, boolean force) {
         NvmeKey key = parse(NvmeKey.Kind.DHCHAP, "secret", request.secret());
         Optional<NvmeKey> controller =
                 Optional.ofNullable(request.controllerSecret())
@@ -96,18 +96,18 @@ public final class HostSecretOperations {
         return changeNvmeKeys(host, before -> before.withDhchapOf(sealed), force);
     }
 
-    public HostSchemas.Host removeDhchap(String host, boolean force) {
+    public Schemas.Host removeDhchap(String host, boolean force) {
         return changeNvmeKeys(host, before -> before.withDhchapOf(SealedNvmeKeys.NONE), force);
     }
 
-    public HostSchemas.Host setTls(String host, HostSchemas.HostTls request, boolean force) {
+    public Schemas.Host setTls(String host, Schemas.HostTls request, boolean force) {
         NvmeKey key = parse(NvmeKey.Kind.TLS, "secret", request.secret());
         SealedNvmeKeys sealed =
                 seal(host, new NvmeKeys(Optional.empty(), Optional.empty(), Optional.of(key)));
         return changeNvmeKeys(host, before -> before.withTlsOf(sealed), force);
     }
 
-    public HostSchemas.Host removeTls(String host, boolean force) {
+    public Schemas.Host removeTls(String host, boolean force) {
         return changeNvmeKeys(host, before -> before.withTlsOf(SealedNvmeKeys.NONE), force);
     }
 
@@ -129,7 +129,7 @@ public final class HostSecretOperations {
         return SealedNvmeKeys.of(keys.shared(), InitiatorName.parse(host), clear);
     }
 
-    private HostSchemas.Host changeNvmeKeys(
+    private Schemas.Host changeNvmeKeys(
             String host, UnaryOperator<SealedNvmeKeys> change, boolean force) {
         String name = InitiatorName.parse(host);
         SealedNvmeKeys before =

@@ -1,6 +1,6 @@
 package io.ashlar.control.hosts;
 
-import io.ashlar.api.HostSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
@@ -33,7 +33,7 @@ public final class Mapper {
     /**
      * @param name of a volume, or {@code VOLUME@SNAPSHOT}
      */
-    HostSchemas.GroupMapping map(MappingTarget target, String name, HostSchemas.MapVolume request) {
+    Schemas.GroupMapping map(MappingTarget target, String name, Schemas.MapVolume request) {
         ControlState state = control.current();
         int separator = name.indexOf(MappingBook.VIEW_SEPARATOR);
         boolean isSnapshot = separator >= 0;
@@ -54,7 +54,7 @@ public final class Mapper {
             // follow.
             unmapping.fence(List.of(volume.id()), "the mapping is made, but a former host's I/O");
         }
-        return new HostSchemas.GroupMapping(
+        return new Schemas.GroupMapping(
                 name,
                 (int) lun,
                 ClusterViews.flag(mode.isReadOnly()),
@@ -65,7 +65,7 @@ public final class Mapper {
             MappingTarget target,
             VolumeId volume,
             boolean isSnapshot,
-            HostSchemas.MapVolume request) {
+            Schemas.MapVolume request) {
         int lun = Objects.requireNonNullElse(request.lun(), -1);
         boolean avoidsReuse = Boolean.TRUE.equals(request.avoidLunReuse());
         if (avoidsReuse && lun != -1) {

@@ -1,7 +1,7 @@
 package io.ashlar.control.hosts;
 
-import io.ashlar.api.HostSchemas.HostPath;
-import io.ashlar.api.HostSchemas.HostPaths;
+import io.ashlar.api.Schemas.HostPath;
+import io.ashlar.api.Schemas.HostPaths;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.LocalNode;

@@ -1,7 +1,7 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas.PeerAttributes;
-import io.ashlar.api.MirrorSchemas.PeerSnapshot;
+import io.ashlar.api.Schemas.PeerAttributes;
+import io.ashlar.api.Schemas.PeerSnapshot;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

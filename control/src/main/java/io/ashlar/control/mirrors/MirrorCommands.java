@@ -1,7 +1,7 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas.PeerVolume;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.PeerVolume;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.Barriers;
 import io.ashlar.control.core.ControlAccess;
@@ -87,7 +87,7 @@ public final class MirrorCommands {
     Command creation(PeerVolume volume, long bytes, String pool) {
         checkCopies(List.of(volume), pool, Set.of());
         return volumes.creation(
-                new VolumeSchemas.CreateVolume(
+                new Schemas.CreateVolume(
                         volume.name(),
                         null,
                         bytes,

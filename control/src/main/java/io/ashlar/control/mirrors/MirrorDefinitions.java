@@ -2,8 +2,8 @@ package io.ashlar.control.mirrors;
 
 import static io.ashlar.control.mirrors.MirrorOperations.require;
 
-import io.ashlar.api.MirrorSchemas;
-import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.PeerVolume;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
@@ -36,7 +36,7 @@ final class MirrorDefinitions {
         this.control = services.control();
     }
 
-    void create(ControlState state, String name, MirrorSchemas.SetMirror request) {
+    void create(ControlState state, String name, Schemas.SetMirror request) {
         if (request.volumes() == null || request.volumes().isEmpty()) {
             throw ControlException.notFound(
                     "there is no mirror " + Names.quoted(name), "name its volumes to create it");
@@ -55,7 +55,7 @@ final class MirrorDefinitions {
                 state,
                 peer,
                 command.id(),
-                new MirrorSchemas.PeerOffer(
+                new Schemas.PeerOffer(
                         name,
                         command.pool(),
                         PeerReports.volumes(state, command.volumes()),
@@ -85,9 +85,9 @@ final class MirrorDefinitions {
             throw ControlException.conflict("format_version", problem, remedy);
         }
         PeerClient client = services.peers().of(peer);
-        client.offer(mirror, new MirrorSchemas.PeerOffer(name, pool, List.of(), true, null));
+        client.offer(mirror, new Schemas.PeerOffer(name, pool, List.of(), true, null));
         try {
-            client.offer(mirror, new MirrorSchemas.PeerOffer(name, pool, List.of(), true, true));
+            client.offer(mirror, new Schemas.PeerOffer(name, pool, List.of(), true, true));
         } catch (ControlException e) {
             throw e.failure().code().equals(PeerClient.REFUSED)
                     ? ControlException.conflict("format_version", problem, remedy)
@@ -107,7 +107,7 @@ final class MirrorDefinitions {
         return peers.firstKey();
     }
 
-    void change(ControlState state, Mirror mirror, MirrorSchemas.SetMirror request) {
+    void change(ControlState state, Mirror mirror, Schemas.SetMirror request) {
         require(
                 request.peer() == null || request.peer().equals(mirror.peer()),
                 mirror,
@@ -149,7 +149,7 @@ final class MirrorDefinitions {
                     state,
                     mirror.peer(),
                     mirror.id(),
-                    new MirrorSchemas.PeerOffer(
+                    new Schemas.PeerOffer(
                             mirror.name(),
                             peerPool,
                             PeerReports.volumes(state, added),
@@ -184,7 +184,7 @@ final class MirrorDefinitions {
     }
 
     private void checkWithPeer(
-            ControlState state, String peer, UUID mirror, MirrorSchemas.PeerOffer offer) {
+            ControlState state, String peer, UUID mirror, Schemas.PeerOffer offer) {
         boolean isOpen = PeerClients.link(state, peer).caFingerprint().isEmpty();
         for (PeerVolume volume : Objects.requireNonNull(offer.volumes())) {
             if (isOpen && volume.encrypted()) {
@@ -206,7 +206,7 @@ final class MirrorDefinitions {
         return volumes;
     }
 
-    private static Mirror.Settings settings(Mirror.Settings old, MirrorSchemas.SetMirror request) {
+    private static Mirror.Settings settings(Mirror.Settings old, Schemas.SetMirror request) {
         return new Mirror.Settings(
                 Objects.requireNonNullElse(request.rpoSeconds(), old.rpoSeconds()),
                 Objects.requireNonNullElse(request.bytesPerSecond(), old.bytesPerSecond()),

@@ -1,7 +1,7 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas;
-import io.ashlar.api.MirrorSchemas.PeerReport;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.PeerReport;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.metadata.command.MirrorChange;
@@ -26,34 +26,34 @@ public final class MirrorOperations {
         this.definitions = new MirrorDefinitions(services);
     }
 
-    public List<MirrorSchemas.MirrorStatus> list() {
+    public List<Schemas.MirrorStatus> list() {
         return MirrorViews.all(control.current(), control.env().millis());
     }
 
-    public MirrorSchemas.MirrorStatus sync(String name) {
+    public Schemas.MirrorStatus sync(String name) {
         return change(
                 name,
                 (_, _) ->
                         new MirrorChange.TakePoint(control.env().newId(), control.env().millis()));
     }
 
-    public MirrorSchemas.MirrorStatus failOver(String name) {
+    public Schemas.MirrorStatus failOver(String name) {
         return change(name, this::demotion);
     }
 
-    public MirrorSchemas.MirrorStatus promote(String name, boolean isForced) {
+    public Schemas.MirrorStatus promote(String name, boolean isForced) {
         return change(name, (_, mirror) -> promotion(mirror, isForced));
     }
 
-    public MirrorSchemas.MirrorStatus accept(String name) {
+    public Schemas.MirrorStatus accept(String name) {
         return change(name, (_, mirror) -> acceptance(mirror));
     }
 
-    public MirrorSchemas.MirrorStatus resync(String name) {
+    public Schemas.MirrorStatus resync(String name) {
         return change(name, this::resync);
     }
 
-    public MirrorSchemas.MirrorStatus verify(String name) {
+    public Schemas.MirrorStatus verify(String name) {
         return change(
                 name,
                 (_, mirror) ->
@@ -65,7 +65,7 @@ public final class MirrorOperations {
                                                         .orElse(Mirror.Cursor.START))));
     }
 
-    private MirrorSchemas.MirrorStatus change(
+    private Schemas.MirrorStatus change(
             String name, BiFunction<ControlState, Mirror, MirrorChange> decision) {
         ControlState state = control.current();
         Mirror mirror = named(state, name);
@@ -73,7 +73,7 @@ public final class MirrorOperations {
         return show(name);
     }
 
-    public MirrorSchemas.MirrorStatus rehearse(String name, MirrorSchemas.RehearseMirror request) {
+    public Schemas.MirrorStatus rehearse(String name, Schemas.RehearseMirror request) {
         String suffix = Objects.requireNonNullElse(request.suffix(), "-rehearsal");
         services.commands()
                 .submit(named(control.current(), name), 0, new MirrorChange.Rehearse(suffix));
@@ -90,7 +90,7 @@ public final class MirrorOperations {
         return mirror;
     }
 
-    public MirrorSchemas.MirrorStatus show(String name) {
+    public Schemas.MirrorStatus show(String name) {
         ControlState state = control.current();
         return MirrorViews.of(state, named(state, name), control.env().millis());
     }
@@ -104,7 +104,7 @@ public final class MirrorOperations {
 
     // ---- definition
 
-    public MirrorSchemas.MirrorStatus set(String name, MirrorSchemas.SetMirror request) {
+    public Schemas.MirrorStatus set(String name, Schemas.SetMirror request) {
         ControlState state = control.current();
         Mirror mirror = state.mirrors().all().get(name);
         if (mirror == null) {

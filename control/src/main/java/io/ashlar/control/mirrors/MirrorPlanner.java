@@ -1,9 +1,9 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas.PeerExtras;
-import io.ashlar.api.MirrorSchemas.PeerPoint;
-import io.ashlar.api.MirrorSchemas.PeerReport;
-import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.api.Schemas.PeerExtras;
+import io.ashlar.api.Schemas.PeerPoint;
+import io.ashlar.api.Schemas.PeerReport;
+import io.ashlar.api.Schemas.PeerVolume;
 import io.ashlar.metadata.command.MirrorChange;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Mirror;

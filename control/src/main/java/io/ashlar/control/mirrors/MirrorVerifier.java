@@ -1,6 +1,6 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas.PeerPoint;
+import io.ashlar.api.Schemas.PeerPoint;
 import io.ashlar.control.core.Environment;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Mirror;

@@ -1,6 +1,6 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.checks.MirrorChecks;
 import io.ashlar.control.checks.MirrorGaps;
@@ -18,16 +18,16 @@ import java.util.stream.Stream;
 final class MirrorViews {
     private MirrorViews() {}
 
-    static List<MirrorSchemas.MirrorStatus> all(ControlState state, long now) {
+    static List<Schemas.MirrorStatus> all(ControlState state, long now) {
         return state.mirrors().all().values().stream()
                 .map(mirror -> of(state, mirror, now))
                 .toList();
     }
 
-    static MirrorSchemas.MirrorStatus of(ControlState state, Mirror mirror, long now) {
+    static Schemas.MirrorStatus of(ControlState state, Mirror mirror, long now) {
         Mirror.Settings settings = mirror.settings();
         Mirror.Verification verification = mirror.verification();
-        return new MirrorSchemas.MirrorStatus(
+        return new Schemas.MirrorStatus(
                 mirror.name(),
                 mirror.peer(),
                 mirror.role().label(),
@@ -94,7 +94,7 @@ final class MirrorViews {
                 .isEmpty();
     }
 
-    private static MirrorSchemas.MirrorProgress progress(
+    private static Schemas.MirrorProgress progress(
             ControlState state, Mirror mirror, Mirror.Cursor cursor) {
         long done = 0;
         long total = 0;
@@ -103,6 +103,6 @@ final class MirrorViews {
             done += Math.min(bytes, cursor.offsetIn(id));
             total += bytes;
         }
-        return new MirrorSchemas.MirrorProgress(done, total);
+        return new Schemas.MirrorProgress(done, total);
     }
 }

@@ -1,8 +1,7 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.MirrorSchemas;
-import io.ashlar.api.MirrorSchemas.PeerReport;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.PeerReport;
 import io.ashlar.common.Clock;
 import io.ashlar.common.WallClock;
 import io.ashlar.control.contents.Pacer;
@@ -231,7 +230,7 @@ public final class MirrorWorker {
     /** Returns whether the work is about snapshots and is now left out, so that points go on. */
     private boolean givesUp(
             ControlState state, Mirror mirror, Work work, PeerReport peer, Throwable cause) {
-        ClusterSchemas.Failure failure = failureOf(cause);
+        Schemas.Failure failure = failureOf(cause);
         if (failure.code().equals(PeerClient.UNREACHABLE)) {
             return false;
         }
@@ -266,7 +265,7 @@ public final class MirrorWorker {
                 .ifPresent(pool ->
                         peer.offer(
                                 id,
-                                new MirrorSchemas.PeerOffer(
+                                new Schemas.PeerOffer(
                                         mirror.name(),
                                         pool,
                                         PeerReports.volumes(state, mirror.volumes()),
@@ -320,10 +319,10 @@ public final class MirrorWorker {
                                 MirrorVerifier.advance(services, state, mirror, point, SLICE)));
     }
 
-    private static ClusterSchemas.Failure failureOf(Throwable cause) {
+    private static Schemas.Failure failureOf(Throwable cause) {
         return cause instanceof ControlException known
                 ? known.failure()
-                : new ClusterSchemas.Failure(
+                : new Schemas.Failure(
                         "internal",
                         "the worker has failed with " + cause,
                         "look at the nodes' logs");
@@ -333,7 +332,7 @@ public final class MirrorWorker {
     private void report(Throwable cause) {
         try {
             Mirror mirror = newest().orElseThrow();
-            ClusterSchemas.Failure failure = failureOf(cause);
+            Schemas.Failure failure = failureOf(cause);
             String error = PeerClient.printable(failure.message() + "; " + failure.remedy());
             if (!(cause instanceof ControlException) && !error.equals(mirror.problems().error())) {
                 LOG.error("mirror {}: a step has failed", mirror.name(), cause);

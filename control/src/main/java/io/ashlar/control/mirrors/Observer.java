@@ -1,8 +1,8 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas.PeerExtras;
-import io.ashlar.api.MirrorSchemas.PeerReport;
-import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.api.Schemas.PeerExtras;
+import io.ashlar.api.Schemas.PeerReport;
+import io.ashlar.api.Schemas.PeerVolume;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.VolumeRules;
 import io.ashlar.metadata.state.ControlState;

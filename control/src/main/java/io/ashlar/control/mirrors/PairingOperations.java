@@ -1,6 +1,6 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.access.KeyOperations;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
@@ -52,7 +52,7 @@ public final class PairingOperations {
         this.security = security;
     }
 
-    public List<MirrorSchemas.MirrorPeer> list() {
+    public List<Schemas.MirrorPeer> list() {
         return control.current().mirrors().peers().values().stream()
                 .map(PairingOperations::view)
                 .toList();
@@ -70,7 +70,7 @@ public final class PairingOperations {
      * A retry with the same idempotency key must store its own token, so the command is not a step
      * of the request.
      */
-    public MirrorSchemas.PeerInvitation invite(String name, MirrorSchemas.InvitePeer request) {
+    public Schemas.PeerInvitation invite(String name, Schemas.InvitePeer request) {
         refuseDryRun();
         keys.shared();
         Optional<MirrorPeer> former = find(name);
@@ -86,10 +86,10 @@ public final class PairingOperations {
                 new Command.SetMirrorPeer(
                         new MirrorPeer(name, Optional.of(stored), former.flatMap(MirrorPeer::link)),
                         former));
-        return new MirrorSchemas.PeerInvitation(invitation.text(), Timestamps.of(expires));
+        return new Schemas.PeerInvitation(invitation.text(), Timestamps.of(expires));
     }
 
-    public MirrorSchemas.MirrorPeer add(String name, MirrorSchemas.AddPeer request) {
+    public Schemas.MirrorPeer add(String name, Schemas.AddPeer request) {
         refuseDryRun();
         PeerInvitation invitation =
                 PeerInvitation.parse(String.valueOf(request.invitationSecret()))
@@ -111,7 +111,7 @@ public final class PairingOperations {
         control.check(command); // before the invitation is used up
         try (PeerClient peer = connector.connect(name, link, invitation.token())) {
             peer.pair(
-                    new MirrorSchemas.PeerPairing(
+                    new Schemas.PeerPairing(
                             control.newest().clusterId(),
                             ownAddresses(request.addresses()),
                             caFingerprint(),
@@ -122,7 +122,7 @@ public final class PairingOperations {
     }
 
     /** The inviting side of a pairing. Returns the id of the other cluster. */
-    public UUID accept(MirrorSchemas.PeerPairing pairing, Caller.OfPeer caller) {
+    public UUID accept(Schemas.PeerPairing pairing, Caller.OfPeer caller) {
         String token = String.valueOf(pairing.secret());
         if (pairing.cluster() == null || !PeerInvitation.isToken(token)) {
             throw ControlException.invalid(
@@ -170,7 +170,7 @@ public final class PairingOperations {
                         .seal(MirrorPeer.purpose(name), token.getBytes(StandardCharsets.US_ASCII)));
     }
 
-    public MirrorSchemas.MirrorPeer change(String name, MirrorSchemas.ChangePeer request) {
+    public Schemas.MirrorPeer change(String name, Schemas.ChangePeer request) {
         ControlState state = control.current();
         MirrorPeer.Link link =
                 PeerClients.link(state, name).withAddresses(checked(request.addresses()));
@@ -234,8 +234,8 @@ public final class PairingOperations {
         }
     }
 
-    private static MirrorSchemas.MirrorPeer view(MirrorPeer peer) {
-        return new MirrorSchemas.MirrorPeer(
+    private static Schemas.MirrorPeer view(MirrorPeer peer) {
+        return new Schemas.MirrorPeer(
                 peer.name(),
                 peer.link().map(MirrorPeer.Link::cluster).orElse(null),
                 peer.link().map(MirrorPeer.Link::addresses).orElse(List.of()),

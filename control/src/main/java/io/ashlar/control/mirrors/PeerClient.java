@@ -1,7 +1,6 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas;
-import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.metadata.command.MirrorLimits;
 import io.ashlar.metadata.state.MirrorPeer;
 import java.util.List;
@@ -29,23 +28,23 @@ public interface PeerClient extends AutoCloseable {
     /** One volume of one of the peer's points, or a user's snapshot by its reference. */
     record Remote(UUID mirror, UUID point, UUID key) {}
 
-    void pair(MirrorSchemas.PeerPairing pairing);
+    void pair(Schemas.PeerPairing pairing);
 
-    void offer(UUID mirror, MirrorSchemas.PeerOffer offer);
+    void offer(UUID mirror, Schemas.PeerOffer offer);
 
     /** A linearizable read of the peer's side. */
-    MirrorSchemas.PeerReport report(UUID mirror);
+    Schemas.PeerReport report(UUID mirror);
 
-    List<MirrorSchemas.PeerAttributes> attributes(UUID mirror, UUID point);
+    List<Schemas.PeerAttributes> attributes(UUID mirror, UUID point);
 
-    List<MirrorSchemas.PeerSnapshot> snapshots(UUID mirror, UUID key);
+    List<Schemas.PeerSnapshot> snapshots(UUID mirror, UUID key);
 
-    SnapshotSchemas.Extents extents(Remote volume, Optional<UUID> base, long offset);
+    Schemas.Extents extents(Remote volume, Optional<UUID> base, long offset);
 
     /** Compressed; see {@link Window#decompress}. */
     byte[] data(Remote volume, Window window);
 
-    MirrorSchemas.PeerDigest digest(Remote volume, long offset);
+    Schemas.PeerDigest digest(Remote volume, long offset);
 
     @Override
     void close();

@@ -1,7 +1,6 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas;
-import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.Caller;
@@ -36,7 +35,7 @@ public final class PeerOperations {
         this.control = services.control();
     }
 
-    public MirrorSchemas.PeerReport report(Caller.OfPeer caller, UUID id) {
+    public Schemas.PeerReport report(Caller.OfPeer caller, UUID id) {
         ControlState state = control.current();
         return PeerReports.of(state, mirror(state, caller, id));
     }
@@ -61,7 +60,7 @@ public final class PeerOperations {
     }
 
     /** Checks or accepts the offer of a mirror. Returns whether it has created this side. */
-    public boolean accept(Caller.OfPeer caller, UUID id, MirrorSchemas.PeerOffer offer) {
+    public boolean accept(Caller.OfPeer caller, UUID id, Schemas.PeerOffer offer) {
         String peer = peerOf(caller);
 
         if (offer.name() == null
@@ -112,7 +111,7 @@ public final class PeerOperations {
         return volumes;
     }
 
-    public List<MirrorSchemas.PeerAttributes> attributes(
+    public List<Schemas.PeerAttributes> attributes(
             Caller.OfPeer caller, UUID id, UUID point) {
         Mirror mirror = mirror(control.current(), caller, id);
         if (!mirror.role().sends()
@@ -122,7 +121,7 @@ public final class PeerOperations {
         return PeerReports.attributes(mirror);
     }
 
-    public List<MirrorSchemas.PeerSnapshot> snapshots(Caller.OfPeer caller, UUID id, UUID key) {
+    public List<Schemas.PeerSnapshot> snapshots(Caller.OfPeer caller, UUID id, UUID key) {
         ControlState state = control.current();
         Mirror mirror = mirror(state, caller, id);
         return mirror.volume(key)
@@ -143,7 +142,7 @@ public final class PeerOperations {
                 .orElseThrow(PeerOperations::notOffered);
     }
 
-    public SnapshotSchemas.Extents extents(
+    public Schemas.Extents extents(
             Caller.OfPeer caller, PeerClient.Remote wanted, Optional<UUID> base, long offset) {
         PointReader.Local volume = volume(caller, wanted, wanted.point());
         return services.reader()
@@ -160,7 +159,7 @@ public final class PeerOperations {
                 services.reader().read(volume, Window.parse(ranges, volume.snapshot().bytes())));
     }
 
-    public MirrorSchemas.PeerDigest digest(
+    public Schemas.PeerDigest digest(
             Caller.OfPeer caller, PeerClient.Remote wanted, long from) {
         PointReader.Local volume = volume(caller, wanted, wanted.point());
         long bytes = volume.snapshot().bytes();

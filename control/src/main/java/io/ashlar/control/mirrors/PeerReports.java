@@ -1,10 +1,10 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas.PeerAttributes;
-import io.ashlar.api.MirrorSchemas.PeerExtras;
-import io.ashlar.api.MirrorSchemas.PeerPoint;
-import io.ashlar.api.MirrorSchemas.PeerReport;
-import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.api.Schemas.PeerAttributes;
+import io.ashlar.api.Schemas.PeerExtras;
+import io.ashlar.api.Schemas.PeerPoint;
+import io.ashlar.api.Schemas.PeerReport;
+import io.ashlar.api.Schemas.PeerVolume;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.checks.MirrorGaps;
 import io.ashlar.metadata.command.VolumeRules;
@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -47,13 +48,13 @@ public final class PeerReports {
 
     private static PeerExtras extras(ControlState state, Mirror mirror) {
         MirrorExtras extras = mirror.extras();
-        Map<UUID, UUID> digests = new TreeMap<>();
-        Map<UUID, Map<UUID, Long>> layers = new TreeMap<>();
+        SortedMap<UUID, UUID> digests = new TreeMap<>();
+        SortedMap<UUID, SortedMap<UUID, Long>> layers = new TreeMap<>();
         if (extras.hasSnapshots() && mirror.role().sends()) {
             mirror.volumes()
                     .forEach((id, key) -> digests.put(key, UserSnapshots.digest(state, id)));
             for (MirrorPoint point : mirror.points()) {
-                Map<UUID, Long> byKey = new TreeMap<>();
+                SortedMap<UUID, Long> byKey = new TreeMap<>();
                 point.layers().forEach((id, layer) -> byKey.put(mirror.volumes().get(id), layer));
                 layers.put(point.id(), byKey);
             }
@@ -103,7 +104,7 @@ public final class PeerReports {
     }
 
     private static PeerPoint point(ControlState state, Mirror mirror, MirrorPoint point) {
-        Map<UUID, Long> sizes = new TreeMap<>();
+        SortedMap<UUID, Long> sizes = new TreeMap<>();
         mirror.volumes()
                 .forEach((id, key) -> {
                     SnapshotRecord snapshot = point.snapshotOf(VolumeRules.present(state, id));

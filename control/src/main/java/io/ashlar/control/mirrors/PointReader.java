@@ -1,8 +1,7 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas;
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.SnapshotSchemas.Extent;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Extent;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.contents.SnapshotContents;
@@ -53,7 +52,7 @@ public final class PointReader {
         this.throttle = throttle;
     }
 
-    public SnapshotSchemas.Extents extents(Local of, Optional<Local> base, long offset) {
+    public Schemas.Extents extents(Local of, Optional<Local> base, long offset) {
         return contents.extents(
                 of.volume(), of.snapshot(), base.map(Local::snapshot).orElse(null), offset);
     }
@@ -82,7 +81,7 @@ public final class PointReader {
      *
      * @param isEnough whether to stop before {@code end}
      */
-    public MirrorSchemas.PeerDigest digest(
+    public Schemas.PeerDigest digest(
             Local of, long offset, long end, BooleanSupplier isEnough) {
         MessageDigest hash = sha256();
         Deque<Extent> queue = new ArrayDeque<>();
@@ -90,7 +89,7 @@ public final class PointReader {
         long done;
         do {
             if (queue.isEmpty()) {
-                SnapshotSchemas.Extents page = extents(of, Optional.empty(), listed);
+                Schemas.Extents page = extents(of, Optional.empty(), listed);
                 listed = Math.min(end, Objects.requireNonNullElse(page.next(), end));
                 page.extents().stream()
                         .filter(each -> Window.isData(each) && each.offset() < end)
@@ -105,7 +104,7 @@ public final class PointReader {
             update(hash, window, read(of, window));
             done = queue.isEmpty() ? listed : window.end();
         } while (done < end && !isEnough.getAsBoolean());
-        return new MirrorSchemas.PeerDigest(done, HexFormat.of().formatHex(hash.digest()));
+        return new Schemas.PeerDigest(done, HexFormat.of().formatHex(hash.digest()));
     }
 
     private static void update(MessageDigest hash, Window window, byte[] data) {

@@ -1,7 +1,7 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.SnapshotSchemas.Extent;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Extent;
 import io.ashlar.common.Clock;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
@@ -161,7 +161,7 @@ final class PointReceiver implements AutoCloseable {
             targets.removeFirst();
             return;
         }
-        SnapshotSchemas.Extents page =
+        Schemas.Extents page =
                 services.peers().of(peer).extents(target.remote(), target.base(), offset);
         page.extents().stream()
                 .filter(each -> Window.isData(each) || target.base().isPresent())

@@ -1,11 +1,11 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas.PeerAttributes;
-import io.ashlar.api.MirrorSchemas.PeerExtras;
-import io.ashlar.api.MirrorSchemas.PeerPoint;
-import io.ashlar.api.MirrorSchemas.PeerReport;
-import io.ashlar.api.MirrorSchemas.PeerSnapshot;
-import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.api.Schemas.PeerAttributes;
+import io.ashlar.api.Schemas.PeerExtras;
+import io.ashlar.api.Schemas.PeerPoint;
+import io.ashlar.api.Schemas.PeerReport;
+import io.ashlar.api.Schemas.PeerSnapshot;
+import io.ashlar.api.Schemas.PeerVolume;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.MirrorChange;
 import io.ashlar.metadata.state.ControlState;
@@ -176,7 +176,7 @@ final class TransferPlanner {
     private long layerOf(PeerPoint point, VolumeId id) {
         return extras == null
                 ? 0
-                : extras.layers().getOrDefault(point.id(), Map.of()).getOrDefault(key(id), 0L);
+                : extras.layers().getOrDefault(point.id(), Collections.emptySortedMap()).getOrDefault(key(id), 0L);
     }
 
     private Optional<MirrorChange> snapshotStep(VolumeId id, UUID stream) {

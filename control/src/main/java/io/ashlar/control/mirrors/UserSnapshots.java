@@ -1,6 +1,6 @@
 package io.ashlar.control.mirrors;
 
-import io.ashlar.api.MirrorSchemas.PeerSnapshot;
+import io.ashlar.api.Schemas.PeerSnapshot;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.metadata.command.VolumeRules;

@@ -3,7 +3,7 @@ package io.ashlar.control.mirrors;
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
 import com.github.luben.zstd.ZstdException;
-import io.ashlar.api.SnapshotSchemas.Extent;
+import io.ashlar.api.Schemas.Extent;
 import io.ashlar.common.Sizes;
 import io.ashlar.control.contents.SnapshotContents;
 import io.ashlar.control.core.ControlException;

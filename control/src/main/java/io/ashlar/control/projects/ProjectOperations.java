@@ -1,6 +1,6 @@
 package io.ashlar.control.projects;
 
-import io.ashlar.api.ProjectSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.InitiatorName;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
@@ -19,12 +19,12 @@ public final class ProjectOperations {
         this.control = control;
     }
 
-    public List<ProjectSchemas.Project> list() {
+    public List<Schemas.Project> list() {
         control.current();
         return ProjectViews.visible(control.unfiltered());
     }
 
-    public ProjectSchemas.Project show(String name) {
+    public Schemas.Project show(String name) {
         return list().stream()
                 .filter(project -> project.name().equals(name))
                 .findFirst()
@@ -37,14 +37,14 @@ public final class ProjectOperations {
                 "list the projects with 'ashlar project list'");
     }
 
-    public ProjectSchemas.Project create(ProjectSchemas.CreateProject request) {
+    public Schemas.Project create(Schemas.CreateProject request) {
         String name = request.name();
         if (name == null) {
             throw ControlException.invalid("'name' is missing", "give the project a name");
         }
         var quotas =
                 Objects.requireNonNullElse(
-                        request.quotas(), new ProjectSchemas.Quotas(null, null, null, null));
+                        request.quotas(), new Schemas.Quotas(null, null, null, null));
         control.submit(new Command.CreateProject(name, amounts(quotas)));
         return show(name);
     }
@@ -53,17 +53,17 @@ public final class ProjectOperations {
         control.submit(new Command.DeleteProject(name));
     }
 
-    public ProjectSchemas.Project setQuotas(String name, ProjectSchemas.Quotas quotas) {
+    public Schemas.Project setQuotas(String name, Schemas.Quotas quotas) {
         control.submit(new Command.SetQuotas(name, amounts(quotas)));
         return show(name);
     }
 
-    public ProjectSchemas.Project assign(String name, String host, boolean isMember) {
+    public Schemas.Project assign(String name, String host, boolean isMember) {
         control.submit(new Command.AssignHost(name, InitiatorName.parse(host), isMember));
         return show(name);
     }
 
-    private static ProjectAmounts amounts(ProjectSchemas.Quotas quotas) {
+    private static ProjectAmounts amounts(Schemas.Quotas quotas) {
         return new ProjectAmounts(
                 limit(quotas.bytes()),
                 limit(quotas.volumes()),

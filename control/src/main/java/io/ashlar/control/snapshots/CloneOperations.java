@@ -1,7 +1,6 @@
 package io.ashlar.control.snapshots;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.ProcessId;
 import io.ashlar.control.core.Barriers;
 import io.ashlar.control.core.ControlAccess;
@@ -46,8 +45,8 @@ public final class CloneOperations {
         this.barriers = barriers;
     }
 
-    public Creation.Result<VolumeSchemas.Volume> clone(
-            String volume, @Nullable String snapshot, SnapshotSchemas.CloneVolume request) {
+    public Creation.Result<Schemas.Volume> clone(
+            String volume, @Nullable String snapshot, Schemas.CloneVolume request) {
         String name = request.name();
         if (name == null) {
             throw ControlException.invalid("'name' is missing", "name the new volume");
@@ -76,7 +75,7 @@ public final class CloneOperations {
     }
 
     /** A source that is given by its id need not exist any more. */
-    private Optional<VolumeSchemas.Volume> existing(
+    private Optional<Schemas.Volume> existing(
             Wanted wanted, String volume, @Nullable String snapshot) {
         ControlState state = control.current();
         VolumeRecord clone = state.volumeNamed(wanted.name()).orElse(null);
@@ -95,7 +94,7 @@ public final class CloneOperations {
         return Optional.of(volumes.show(wanted.name()));
     }
 
-    private VolumeSchemas.Volume create(Wanted wanted, String volume, @Nullable String snapshot) {
+    private Schemas.Volume create(Wanted wanted, String volume, @Nullable String snapshot) {
         ControlState state = control.current();
         Source source = source(state, volume, snapshot);
         var id = source.volume().id();

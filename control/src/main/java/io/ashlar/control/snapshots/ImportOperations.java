@@ -1,7 +1,6 @@
 package io.ashlar.control.snapshots;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.Crc32c;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PieceSums;
@@ -41,8 +40,8 @@ public final class ImportOperations {
     private static final UUID NO_ID = new UUID(0, 0);
 
     private record Found(VolumeRecord volume, ImportRecord running) {
-        SnapshotSchemas.Import view() {
-            return new SnapshotSchemas.Import(
+        Schemas.Import view() {
+            return new Schemas.Import(
                     volume.name(), running.stream(), running.isChecked(), running.position());
         }
     }
@@ -72,7 +71,7 @@ public final class ImportOperations {
     // ---- begin
 
     /** Starts an import, or returns the position at which to resume one. */
-    public SnapshotSchemas.Import begin(String name, SnapshotSchemas.BeginImport request) {
+    public Schemas.Import begin(String name, Schemas.BeginImport request) {
         UUID stream = request.stream();
         Long bytes = request.bytes();
         if (stream == null || bytes == null) {
@@ -114,7 +113,7 @@ public final class ImportOperations {
                         "name another volume, or delete that one first");
             }
             volumes.create(
-                    new VolumeSchemas.CreateVolume(
+                    new Schemas.CreateVolume(
                             name,
                             null,
                             bytes,
@@ -135,7 +134,7 @@ public final class ImportOperations {
         }
         Found now = compared(running(begin(name, stream, base), name, stream), end);
         if (now.volume().bytes() < bytes) {
-            volumes.resize(name, new VolumeSchemas.ResizeVolume(null, bytes, null, null));
+            volumes.resize(name, new Schemas.ResizeVolume(null, bytes, null, null));
         }
         return now.view();
     }
@@ -144,7 +143,7 @@ public final class ImportOperations {
      * Prevents an encrypted import from reaching the disks in plaintext through an unencrypted
      * volume.
      */
-    private static void checkEncrypted(VolumeRecord volume, SnapshotSchemas.BeginImport request) {
+    private static void checkEncrypted(VolumeRecord volume, Schemas.BeginImport request) {
         if (Boolean.TRUE.equals(request.encrypted()) && volume.key().isEmpty()) {
             throw ControlException.conflict(
                     "not_encrypted",
@@ -175,7 +174,7 @@ public final class ImportOperations {
 
     /** Finds the volume's snapshot that is the base of an incremental stream. */
     private static SnapshotRecord base(
-            ControlState state, VolumeRecord volume, SnapshotSchemas.BeginImport request) {
+            ControlState state, VolumeRecord volume, Schemas.BeginImport request) {
         String snapshot = request.snapshot();
         if (snapshot != null && volume.layers().snapshotNamed(snapshot).isPresent()) {
             throw ControlException.conflict(
@@ -214,7 +213,7 @@ public final class ImportOperations {
      */
     private void compareFirst(ControlState state, VolumeRecord volume, long base, long end) {
         for (Long next = 0L; next != null && control.env().nanos() - end < 0; ) {
-            SnapshotSchemas.Extents page = contents.sinceBase(state, volume, base, next);
+            Schemas.Extents page = contents.sinceBase(state, volume, base, next);
             if (!page.extents().isEmpty()) {
                 throw changed(volume);
             }
@@ -244,7 +243,7 @@ public final class ImportOperations {
         Long next = begun.running().position();
         while (next != null && control.env().nanos() - end < 0) {
             Found now = running(control.newest(), volume.name(), stream);
-            SnapshotSchemas.Extents page =
+            Schemas.Extents page =
                     contents.sinceBase(control.newest(), now.volume(), now.running().base(), next);
             if (!page.extents().isEmpty()) {
                 cancel(new Found(volume, begun.running()));
@@ -360,7 +359,7 @@ public final class ImportOperations {
     // ---- end
 
     /** Makes the imported data visible, after the client has sent and verified the whole stream. */
-    public VolumeSchemas.Volume finish(String name, SnapshotSchemas.FinishImport request) {
+    public Schemas.Volume finish(String name, Schemas.FinishImport request) {
         Found found = running(control.current(), name, request.stream());
         VolumeRecord volume = found.volume();
         String snapshot = request.snapshot() == null ? "" : request.snapshot();

@@ -1,6 +1,6 @@
 package io.ashlar.control.snapshots;
 
-import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
@@ -22,14 +22,14 @@ public final class ScheduleOperations {
         this.control = control;
     }
 
-    public List<SnapshotSchemas.Schedule> list() {
+    public List<Schemas.Schedule> list() {
         ControlState state = control.current();
         return state.schedules().values().stream().map(each -> view(state, each)).toList();
     }
 
-    private SnapshotSchemas.Schedule view(ControlState state, SnapshotSchedule schedule) {
+    private Schemas.Schedule view(ControlState state, SnapshotSchedule schedule) {
         long next = schedule.due(control.env().millis()) + schedule.everySeconds() * 1000;
-        return new SnapshotSchemas.Schedule(
+        return new Schemas.Schedule(
                 schedule.name(),
                 schedule.volumes().stream()
                         .map(state.volumes()::get)
@@ -55,7 +55,7 @@ public final class ScheduleOperations {
     }
 
     /** Creates or replaces a schedule; its first snapshot is taken at the next due time. */
-    public SnapshotSchemas.Schedule set(String name, SnapshotSchemas.SetSchedule wanted) {
+    public Schemas.Schedule set(String name, Schemas.SetSchedule wanted) {
         List<String> volumes = wanted.volumes();
         Long every = wanted.everySeconds();
         Integer keep = wanted.keep();

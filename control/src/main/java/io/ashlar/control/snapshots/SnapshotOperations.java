@@ -1,7 +1,6 @@
 package io.ashlar.control.snapshots;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.Barriers;
 import io.ashlar.control.core.ControlAccess;
@@ -34,7 +33,7 @@ public final class SnapshotOperations {
 
     /** A snapshot with its volume and the state that it was read from. */
     private record Found(ControlState state, VolumeRecord volume, SnapshotRecord snapshot) {
-        SnapshotSchemas.Snapshot view() {
+        Schemas.Snapshot view() {
             return SnapshotOperations.view(state, volume, snapshot);
         }
     }
@@ -48,7 +47,7 @@ public final class SnapshotOperations {
     }
 
     /** All snapshots, by volume and age, or those of one volume. */
-    public List<SnapshotSchemas.Snapshot> list(
+    public List<Schemas.Snapshot> list(
             @Nullable String wanted,
             @Nullable String labels,
             @Nullable String name,
@@ -72,9 +71,9 @@ public final class SnapshotOperations {
                 .toList();
     }
 
-    private static SnapshotSchemas.Snapshot view(
+    private static Schemas.Snapshot view(
             ControlState state, VolumeRecord volume, SnapshotRecord snapshot) {
-        return new SnapshotSchemas.Snapshot(
+        return new Schemas.Snapshot(
                 Lookup.reference(volume),
                 snapshot.name(),
                 Lookup.snapshotId(state, volume, snapshot),
@@ -89,7 +88,7 @@ public final class SnapshotOperations {
                 snapshot.labels());
     }
 
-    public SnapshotSchemas.Snapshot show(String volume, String name) {
+    public Schemas.Snapshot show(String volume, String name) {
         return find(volume, name).view();
     }
 
@@ -102,14 +101,14 @@ public final class SnapshotOperations {
         return new Found(state, volume, Lookup.snapshot(state, volume, name));
     }
 
-    public Creation.Result<List<SnapshotSchemas.Snapshot>> createOrFind(
-            SnapshotSchemas.CreateSnapshot request) {
+    public Creation.Result<List<Schemas.Snapshot>> createOrFind(
+            Schemas.CreateSnapshot request) {
         return Creation.run(request.existOk(), () -> existing(request), () -> create(request));
     }
 
     /** Snapshots of several volumes match only if they were taken together. */
-    private Optional<List<SnapshotSchemas.Snapshot>> existing(
-            SnapshotSchemas.CreateSnapshot request) {
+    private Optional<List<Schemas.Snapshot>> existing(
+            Schemas.CreateSnapshot request) {
         String name = request.name();
         List<String> volumes = request.volumes();
         if (name == null || volumes == null || volumes.stream().anyMatch(Objects::isNull)) {
@@ -138,7 +137,7 @@ public final class SnapshotOperations {
     }
 
     /** Snapshots all named volumes atomically. */
-    List<SnapshotSchemas.Snapshot> create(SnapshotSchemas.CreateSnapshot request) {
+    List<Schemas.Snapshot> create(Schemas.CreateSnapshot request) {
         String name = request.name();
         if (name == null || request.volumes() == null || request.volumes().isEmpty()) {
             throw ControlException.invalid(
@@ -189,8 +188,8 @@ public final class SnapshotOperations {
     }
 
     /** Renames a snapshot, or changes its protection. */
-    public SnapshotSchemas.Snapshot change(
-            String volume, String name, SnapshotSchemas.ChangeSnapshot request) {
+    public Schemas.Snapshot change(
+            String volume, String name, Schemas.ChangeSnapshot request) {
         Found found = find(volume, name);
         SnapshotRecord snapshot = found.snapshot();
         control.submit(
@@ -214,8 +213,8 @@ public final class SnapshotOperations {
     }
 
     /** Sets labels, and removes those that are null. */
-    public SnapshotSchemas.Snapshot label(
-            String volume, String name, VolumeSchemas.LabelVolume request) {
+    public Schemas.Snapshot label(
+            String volume, String name, Schemas.LabelVolume request) {
         Labels labels = Labels.ofChange(request.labels());
         Found found = find(volume, name);
         control.submit(
@@ -231,8 +230,8 @@ public final class SnapshotOperations {
      * Rolls a volume back; returns the snapshot of its former contents, or the target if they are
      * discarded.
      */
-    public SnapshotSchemas.Snapshot rollBack(
-            String volume, String name, SnapshotSchemas.RollBack request) {
+    public Schemas.Snapshot rollBack(
+            String volume, String name, Schemas.RollBack request) {
         Found found = find(volume, name);
         VolumeRecord record = Lookup.volume(found.state(), volume);
         long layer = found.snapshot().layer();
@@ -267,7 +266,7 @@ public final class SnapshotOperations {
     }
 
     /** Rolls a volume back to the newest snapshot of what its hosts saw at a given time. */
-    public SnapshotSchemas.Rewound rewind(String name, SnapshotSchemas.Rewind request) {
+    public Schemas.Rewound rewind(String name, Schemas.Rewind request) {
         Instant to;
         try {
             to = Instant.parse(request.to() == null ? "" : request.to());
@@ -279,8 +278,8 @@ public final class SnapshotOperations {
         ControlState state = control.current();
         SnapshotRecord newest = RewindTarget.snapshot(Lookup.volume(state, name), to);
         String kept =
-                rollBack(name, newest.name(), new SnapshotSchemas.RollBack(null, null)).name();
-        return new SnapshotSchemas.Rewound(
+                rollBack(name, newest.name(), new Schemas.RollBack(null, null)).name();
+        return new Schemas.Rewound(
                 newest.name(), Instant.ofEpochMilli(newest.millis()).toString(), kept);
     }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.control.tasks;
 
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.Clock;
 import io.ashlar.control.checks.LocalChecks;
 import io.ashlar.control.core.ControlException;

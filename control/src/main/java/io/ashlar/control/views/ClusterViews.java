@@ -1,10 +1,7 @@
 package io.ashlar.control.views;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.ClusterSchemas.Health;
-import io.ashlar.api.HostSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Health;
 import io.ashlar.common.Naa;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -42,20 +39,20 @@ public final class ClusterViews {
     public static final String REPLICATED = "replicated";
 
     private final ControlState state;
-    private final Map<NodeId, NodeSchemas.Local> answers;
+    private final Map<NodeId, Schemas.Local> answers;
     private final Set<NodeId> voters;
     private final HealthRules health;
 
     /** Lazy indexes, so that a list does not scan all mappings for each item. */
-    private @Nullable Map<String, List<HostSchemas.Mapping>> mappingsByVolume;
+    private @Nullable Map<String, List<Schemas.Mapping>> mappingsByVolume;
 
-    private @Nullable Map<String, List<HostSchemas.Mapping>> mappingsByHost;
+    private @Nullable Map<String, List<Schemas.Mapping>> mappingsByHost;
 
     /**
      * @param voters the nodes that vote in the control plane
      */
     public ClusterViews(
-            ControlState state, Map<NodeId, NodeSchemas.Local> answers, Set<NodeId> voters) {
+            ControlState state, Map<NodeId, Schemas.Local> answers, Set<NodeId> voters) {
         this(state, answers, voters, Set.of());
     }
 
@@ -64,7 +61,7 @@ public final class ClusterViews {
      */
     public ClusterViews(
             ControlState state,
-            Map<NodeId, NodeSchemas.Local> answers,
+            Map<NodeId, Schemas.Local> answers,
             Set<NodeId> voters,
             Set<NodeId> heard) {
         this.state = state;
@@ -73,12 +70,12 @@ public final class ClusterViews {
         this.health = new HealthRules(state, answers, heard);
     }
 
-    public List<NodeSchemas.Node> nodes() {
+    public List<Schemas.Node> nodes() {
         return state.nodes().values().stream().map(this::node).toList();
     }
 
-    public NodeSchemas.Node node(NodeRecord node) {
-        NodeSchemas.Local answer = answers.get(node.id());
+    public Schemas.Node node(NodeRecord node) {
+        Schemas.Local answer = answers.get(node.id());
         boolean up = health.isUp(node);
         int primaries = 0;
         int replicas = 0;
@@ -97,11 +94,11 @@ public final class ClusterViews {
                         .filter(v -> v.owner().node().equals(node.id()))
                         .count();
         NodeRecord.Addresses a = node.addresses();
-        List<NodeSchemas.Device> devices =
+        List<Schemas.Device> devices =
                 up && answer != null
                         ? answer.devices()
                         : node.devices().stream().map(d -> unknown(d.value())).toList();
-        return new NodeSchemas.Node(
+        return new Schemas.Node(
                 node.id().value(),
                 up,
                 up && (answer == null || health.isFit(node)),
@@ -113,7 +110,7 @@ public final class ClusterViews {
                         && (answer == null || !Boolean.FALSE.equals(answer.canVote())),
                 node.adminState().name(),
                 node.settings().heir().map(NodeId::value).orElse(null),
-                new NodeSchemas.Addresses(
+                new Schemas.Addresses(
                         a.iscsi(),
                         a.data(),
                         a.liveness(),
@@ -142,15 +139,15 @@ public final class ClusterViews {
         return obstacle == null ? null : obstacle + ", or uncordon this one";
     }
 
-    private static NodeSchemas.Device unknown(UUID id) {
-        return new NodeSchemas.Device(
+    private static Schemas.Device unknown(UUID id) {
+        return new Schemas.Device(
                 id, null, null, null, null, null, null, null, null, null, null, null, null);
     }
 
-    public List<VolumeSchemas.Pool> pools() {
+    public List<Schemas.Pool> pools() {
         return state.pools().values().stream()
                 .map(pool ->
-                        new VolumeSchemas.Pool(
+                        new Schemas.Pool(
                                 pool.id(),
                                 pool.name(),
                                 pool.pgCount(),
@@ -170,11 +167,11 @@ public final class ClusterViews {
                 .toList();
     }
 
-    public List<NodeSchemas.Group> groupList() {
+    public List<Schemas.Group> groupList() {
         return state.placementGroups().values().stream()
                 .map(group -> {
                     HealthRules.Verdict verdict = health.of(group);
-                    return new NodeSchemas.Group(
+                    return new Schemas.Group(
                             group.id().toString(),
                             verdict.health(),
                             verdict.reason(),
@@ -186,22 +183,22 @@ public final class ClusterViews {
                 .toList();
     }
 
-    public ClusterSchemas.Groups groups() {
+    public Schemas.Groups groups() {
         return count(state.placementGroups().values());
     }
 
-    public SortedMap<String, ClusterSchemas.Groups> groupsByPool() {
+    public SortedMap<String, Schemas.Groups> groupsByPool() {
         Map<Integer, List<PgConfig>> groups =
                 state.placementGroups().values().stream()
                         .collect(Collectors.groupingBy(group -> group.id().pool()));
-        SortedMap<String, ClusterSchemas.Groups> counts = new TreeMap<>();
+        SortedMap<String, Schemas.Groups> counts = new TreeMap<>();
         for (Pool pool : state.pools().values()) {
             counts.put(pool.name(), count(groups.getOrDefault(pool.id(), List.of())));
         }
         return counts;
     }
 
-    private ClusterSchemas.Groups count(Collection<PgConfig> groups) {
+    private Schemas.Groups count(Collection<PgConfig> groups) {
         int[] counts = new int[Health.values().length];
         SortedMap<String, Integer> reasons = new TreeMap<>();
         for (PgConfig group : groups) {
@@ -211,22 +208,22 @@ public final class ClusterViews {
                 reasons.merge(verdict.reason(), 1, Integer::sum);
             }
         }
-        return new ClusterSchemas.Groups(groups.size(), counts[0], counts[1], counts[2], reasons);
+        return new Schemas.Groups(groups.size(), counts[0], counts[1], counts[2], reasons);
     }
 
-    public ClusterSchemas.Space space() {
+    public Schemas.Space space() {
         long capacity = 0;
         long used = 0;
-        for (NodeSchemas.Local answer : answers.values()) {
-            for (NodeSchemas.Device device : answer.devices()) {
+        for (Schemas.Local answer : answers.values()) {
+            for (Schemas.Device device : answer.devices()) {
                 capacity += device.capacityBytes() == null ? 0 : device.capacityBytes();
                 used += device.usedBytes() == null ? 0 : device.usedBytes();
             }
         }
-        return new ClusterSchemas.Space(capacity, used);
+        return new Schemas.Space(capacity, used);
     }
 
-    public List<VolumeSchemas.Volume> volumes() {
+    public List<Schemas.Volume> volumes() {
         return state.volumes().values().stream()
                 .filter(v -> !v.isTrashed())
                 .filter(this::isNoView)
@@ -235,9 +232,9 @@ public final class ClusterViews {
     }
 
     /**
-     * @param refused see {@link VolumeSchemas.Volume}
+     * @param refused see {@link Schemas.Volume}
      */
-    public VolumeSchemas.Volume volume(VolumeRecord volume, @Nullable Long refused) {
+    public Schemas.Volume volume(VolumeRecord volume, @Nullable Long refused) {
         Pool pool = state.pools().get(volume.pool());
         int pgCount = pool == null ? 0 : pool.pgCount();
         long chunks = volume.chunkCount();
@@ -253,7 +250,7 @@ public final class ClusterViews {
                 worst = HealthRules.worse(worst, health.of(group).health());
             }
         }
-        return new VolumeSchemas.Volume(
+        return new Schemas.Volume(
                 volume.id().value(),
                 volume.name(),
                 pool == null ? "" : pool.name(),
@@ -299,16 +296,16 @@ public final class ClusterViews {
                 : running.isChecked() ? running.position() : 0;
     }
 
-    public List<HostSchemas.Mapping> mappings() {
+    public List<Schemas.Mapping> mappings() {
         return state.mappings().values().stream()
                 .flatMap(ofHost -> ofHost.values().stream())
                 .map(this::mapping)
                 .toList();
     }
 
-    private HostSchemas.Mapping mapping(Mapping mapping) {
+    private Schemas.Mapping mapping(Mapping mapping) {
         MappingMode mode = state.mappingBook().modeOf(mapping.volume(), MappingTarget.of(mapping));
-        return new HostSchemas.Mapping(
+        return new Schemas.Mapping(
                 mapping.host(),
                 nameOf(mapping.volume()),
                 mapping.lun(),
@@ -322,18 +319,18 @@ public final class ClusterViews {
         return isSet ? true : null;
     }
 
-    private Map<String, List<HostSchemas.Mapping>> mappingsByVolume() {
+    private Map<String, List<Schemas.Mapping>> mappingsByVolume() {
         if (mappingsByVolume == null) {
             mappingsByVolume =
-                    mappings().stream().collect(Collectors.groupingBy(HostSchemas.Mapping::volume));
+                    mappings().stream().collect(Collectors.groupingBy(Schemas.Mapping::volume));
         }
         return mappingsByVolume;
     }
 
-    private Map<String, List<HostSchemas.Mapping>> mappingsByHost() {
+    private Map<String, List<Schemas.Mapping>> mappingsByHost() {
         if (mappingsByHost == null) {
             mappingsByHost =
-                    mappings().stream().collect(Collectors.groupingBy(HostSchemas.Mapping::host));
+                    mappings().stream().collect(Collectors.groupingBy(Schemas.Mapping::host));
         }
         return mappingsByHost;
     }
@@ -343,49 +340,49 @@ public final class ClusterViews {
         return volume == null ? id.toString() : volume.name();
     }
 
-    public List<HostSchemas.HostGroup> hostGroups() {
+    public List<Schemas.HostGroup> hostGroups() {
         return state.hostGroups().values().stream().map(this::hostGroup).toList();
     }
 
-    public HostSchemas.HostGroup hostGroup(HostGroup group) {
-        List<HostSchemas.GroupMapping> mappings = new ArrayList<>();
+    public Schemas.HostGroup hostGroup(HostGroup group) {
+        List<Schemas.GroupMapping> mappings = new ArrayList<>();
         group.volumes()
                 .forEach((lun, volume) -> {
                     MappingMode mode =
                             state.mappingBook().modeOf(volume, MappingTarget.group(group.name()));
                     mappings.add(
-                            new HostSchemas.GroupMapping(
+                            new Schemas.GroupMapping(
                                     nameOf(volume),
                                     lun,
                                     flag(mode.isReadOnly()),
                                     flag(mode.isExclusive())));
                 });
-        return new HostSchemas.HostGroup(group.name(), List.copyOf(group.hosts()), mappings);
+        return new Schemas.HostGroup(group.name(), List.copyOf(group.hosts()), mappings);
     }
 
-    public List<HostSchemas.Host> hosts() {
+    public List<Schemas.Host> hosts() {
         return state.hosts().keySet().stream().map(this::host).toList();
     }
 
-    private HostSchemas.Chap chap(String name) {
+    private Schemas.Chap chap(String name) {
         HostRecord host = state.hosts().get(name);
         if (host == null || !host.hasSecrets()) {
-            return HostSchemas.Chap.NONE;
+            return Schemas.Chap.NONE;
         }
-        return host.isMutual() ? HostSchemas.Chap.MUTUAL : HostSchemas.Chap.ONE_WAY;
+        return host.isMutual() ? Schemas.Chap.MUTUAL : Schemas.Chap.ONE_WAY;
     }
 
-    private static HostSchemas.Chap dhchap(SealedNvmeKeys keys) {
+    private static Schemas.Chap dhchap(SealedNvmeKeys keys) {
         if (keys.host().isEmpty()) {
-            return HostSchemas.Chap.NONE;
+            return Schemas.Chap.NONE;
         }
-        return keys.controller().isPresent() ? HostSchemas.Chap.MUTUAL : HostSchemas.Chap.ONE_WAY;
+        return keys.controller().isPresent() ? Schemas.Chap.MUTUAL : Schemas.Chap.ONE_WAY;
     }
 
-    public HostSchemas.Host host(String name) {
+    public Schemas.Host host(String name) {
         HostRecord host = state.hosts().get(name);
         SealedNvmeKeys keys = host == null ? SealedNvmeKeys.NONE : host.nvme();
-        return new HostSchemas.Host(
+        return new Schemas.Host(
                 name,
                 chap(name),
                 mappingsByHost().getOrDefault(name, List.of()),
@@ -405,12 +402,12 @@ public final class ClusterViews {
     }
 
     /** Null if nothing is limited. */
-    public static VolumeSchemas.@Nullable Qos qosIfAny(QosLimits limits) {
+    public static Schemas.@Nullable Qos qosIfAny(QosLimits limits) {
         return limits.isNone() ? null : qos(limits);
     }
 
-    public static VolumeSchemas.Qos qos(QosLimits limits) {
-        return new VolumeSchemas.Qos(
+    public static Schemas.Qos qos(QosLimits limits) {
+        return new Schemas.Qos(
                 limits.iops() == 0 ? null : limits.iops(),
                 limits.bytesPerSecond() == 0 ? null : limits.bytesPerSecond(),
                 limits.burstSeconds() == 0 ? null : limits.burstSeconds());

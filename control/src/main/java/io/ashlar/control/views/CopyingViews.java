@@ -1,7 +1,7 @@
 package io.ashlar.control.views;
 
-import io.ashlar.api.ClusterSchemas.Copying;
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Copying;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.JobRecord;
 import java.util.Collection;
@@ -14,7 +14,7 @@ public final class CopyingViews {
     private CopyingViews() {}
 
     /** Null if nothing is being copied. */
-    public static @Nullable Copying of(ControlState state, Collection<NodeSchemas.Local> answers) {
+    public static @Nullable Copying of(ControlState state, Collection<Schemas.Local> answers) {
         // A job assigns only a few replicas at a time, and nodes know only of those.
         long ofJobs =
                 state.jobs()
@@ -25,7 +25,7 @@ public final class CopyingViews {
                         .max()
                         .orElse(0);
         return sum(
-                answers.stream().map(NodeSchemas.Local::copying).filter(Objects::nonNull).toList(),
+                answers.stream().map(Schemas.Local::copying).filter(Objects::nonNull).toList(),
                 ofJobs);
     }
 
@@ -37,10 +37,14 @@ public final class CopyingViews {
         int replicas = Math.clamp(replicasOfJobs, assigned, Integer.MAX_VALUE);
         long replicaBytes = nodes.stream().mapToLong(Copying::bytes).sum() / assigned;
         long unassignedBytes = (replicas - assigned) * replicaBytes;
-        return Copying.of(
+        return estimate(
                 replicas,
                 replicas * replicaBytes,
                 nodes.stream().mapToLong(Copying::bytesLeft).sum() + unassignedBytes,
                 nodes.stream().mapToLong(Copying::bytesPerSecond).sum());
     }
+
+public static Copying estimate(int replicas, long bytes, long bytesLeft, long bytesPerSecond) {
+ Long seconds = bytesPerSecond == 0 ? null : Math.ceilDiv(bytesLeft, bytesPerSecond);
+ return new Copying(replicas, bytes, bytesLeft, bytesPerSecond, seconds); }
 }

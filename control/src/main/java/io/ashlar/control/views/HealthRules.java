@@ -1,7 +1,7 @@
 package io.ashlar.control.views;
 
-import io.ashlar.api.ClusterSchemas.Health;
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Health;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
@@ -23,14 +23,14 @@ public final class HealthRules {
     record Verdict(Health health, @Nullable String reason) {}
 
     private final ControlState state;
-    private final Map<NodeId, NodeSchemas.Local> answers;
+    private final Map<NodeId, Schemas.Local> answers;
 
     /** Nodes that others report as alive, even if this node cannot reach them. */
     private final Set<NodeId> alive = new TreeSet<>();
 
     private final Set<NodeId> heard;
 
-    public HealthRules(ControlState state, Map<NodeId, NodeSchemas.Local> answers) {
+    public HealthRules(ControlState state, Map<NodeId, Schemas.Local> answers) {
         this(state, answers, Set.of());
     }
 
@@ -38,7 +38,7 @@ public final class HealthRules {
      * @param heard nodes that answer heartbeats, and so serve their groups, although their API does
      *     not answer
      */
-    HealthRules(ControlState state, Map<NodeId, NodeSchemas.Local> answers, Set<NodeId> heard) {
+    HealthRules(ControlState state, Map<NodeId, Schemas.Local> answers, Set<NodeId> heard) {
         this.heard = heard;
         this.state = state;
         this.answers = answers;
@@ -50,7 +50,7 @@ public final class HealthRules {
 
     /** Whether the node's registered process replied, or is reachable from other nodes. */
     boolean isUp(NodeRecord node) {
-        NodeSchemas.Local answer = answers.get(node.id());
+        Schemas.Local answer = answers.get(node.id());
         return answer == null
                 ? alive.contains(node.id())
                 : answer.incarnation().equals(hex(node.incarnation()));
@@ -61,13 +61,13 @@ public final class HealthRules {
      * roles.
      */
     public boolean isFit(NodeRecord node) {
-        NodeSchemas.Local answer = answers.get(node.id());
+        Schemas.Local answer = answers.get(node.id());
         return isUp(node) && answer != null && answer.inTouch() && stalled(node).isEmpty();
     }
 
     /** The node's components that make no progress. */
     List<String> stalled(NodeRecord node) {
-        NodeSchemas.Local answer = answers.get(node.id());
+        Schemas.Local answer = answers.get(node.id());
         return answer == null || answer.stalled() == null ? List.of() : answer.stalled();
     }
 
@@ -98,7 +98,7 @@ public final class HealthRules {
     }
 
     private boolean hasFailed(Member member) {
-        NodeSchemas.Local answer = answers.get(member.node());
+        Schemas.Local answer = answers.get(member.node());
         return answer != null
                 && answer.devices().stream()
                         .anyMatch(device ->

@@ -1,6 +1,6 @@
 package io.ashlar.control.views;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.Timestamps;
@@ -16,7 +16,7 @@ import java.util.Locale;
 public final class JobViews {
     private JobViews() {}
 
-    public static ClusterSchemas.Job of(ControlState state, JobRecord job) {
+    public static Schemas.Job of(ControlState state, JobRecord job) {
         NodeId node =
                 switch (job.kind()) {
                     case JobKind.Drain(var id) -> id;
@@ -36,7 +36,7 @@ public final class JobViews {
                     case JobKind.MovePool move -> move.volume();
                     case JobKind.Drain _, JobKind.Rebuild _, JobKind.Rebalance _ -> null;
                 };
-        return new ClusterSchemas.Job(
+        return new Schemas.Job(
                 job.id(),
                 kind(job.kind()),
                 node == null ? null : node.value(),

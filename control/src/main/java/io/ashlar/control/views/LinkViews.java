@@ -1,6 +1,6 @@
 package io.ashlar.control.views;
 
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.planning.Links.Link;
 import io.ashlar.replication.transport.LinkStatus;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class LinkViews {
     private LinkViews() {}
 
-    public static NodeSchemas.DataLink dataLink(LinkStatus link) {
-        return new NodeSchemas.DataLink(
+    public static Schemas.DataLink dataLink(LinkStatus link) {
+        return new Schemas.DataLink(
                 link.to().value(),
                 link.medium().isPresent() ? "ucx" : "tcp",
                 link.medium().map(medium -> medium.name().toLowerCase(Locale.ROOT)).orElse(null),
@@ -27,9 +27,9 @@ public final class LinkViews {
     }
 
     /** The broken links that any node reports. */
-    public static SortedSet<Link> lost(Collection<NodeSchemas.Local> answers) {
+    public static SortedSet<Link> lost(Collection<Schemas.Local> answers) {
         TreeSet<Link> lost = new TreeSet<>();
-        for (NodeSchemas.Local answer : answers) {
+        for (Schemas.Local answer : answers) {
             if (answer.lostLinks() != null) {
                 answer.lostLinks()
                         .forEach(l -> lost.add(new Link(new NodeId(l.from()), new NodeId(l.to()))));
@@ -38,11 +38,11 @@ public final class LinkViews {
         return lost;
     }
 
-    public static @Nullable List<NodeSchemas.LostLink> view(Collection<Link> lost) {
+    public static @Nullable List<Schemas.LostLink> view(Collection<Link> lost) {
         return lost.isEmpty()
                 ? null
                 : lost.stream()
-                        .map(l -> new NodeSchemas.LostLink(l.from().value(), l.to().value()))
+                        .map(l -> new Schemas.LostLink(l.from().value(), l.to().value()))
                         .toList();
     }
 }

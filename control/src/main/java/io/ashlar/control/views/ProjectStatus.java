@@ -1,7 +1,6 @@
 package io.ashlar.control.views;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
@@ -17,21 +16,21 @@ public final class ProjectStatus {
     /**
      * {@code space} becomes the project's quota, or else the cluster's raw capacity, and its usage.
      */
-    public static ClusterSchemas.Status of(ClusterSchemas.Status status, ControlState unfiltered) {
+    public static Schemas.Status of(Schemas.Status status, ControlState unfiltered) {
         if (ProjectContext.project().isEmpty()) {
             return status;
         }
-        ClusterSchemas.Space space =
+        Schemas.Space space =
                 ProjectViews.visible(unfiltered).stream()
                         .findFirst()
                         .map(project ->
-                                new ClusterSchemas.Space(
+                                new Schemas.Space(
                                         Objects.requireNonNullElse(
                                                 project.quotas().bytes(),
                                                 status.space().capacityBytes()),
                                         project.used().bytes()))
-                        .orElse(new ClusterSchemas.Space(0, 0));
-        return new ClusterSchemas.Status(
+                        .orElse(new Schemas.Space(0, 0));
+        return new Schemas.Status(
                 status.cluster(),
                 status.target(),
                 status.health(),
@@ -54,11 +53,11 @@ public final class ProjectStatus {
     }
 
     /** Without devices and links. */
-    public static NodeSchemas.Node of(NodeSchemas.Node node) {
+    public static Schemas.Node of(Schemas.Node node) {
         if (ProjectContext.project().isEmpty()) {
             return node;
         }
-        return new NodeSchemas.Node(
+        return new Schemas.Node(
                 node.id(),
                 node.up(),
                 node.inTouch(),

@@ -1,6 +1,6 @@
 package io.ashlar.control.views;
 
-import io.ashlar.api.ProjectSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ProjectAmounts;
@@ -14,7 +14,7 @@ public final class ProjectViews {
     private ProjectViews() {}
 
     /** The projects that the caller may see, by name. */
-    public static List<ProjectSchemas.Project> visible(ControlState unfiltered) {
+    public static List<Schemas.Project> visible(ControlState unfiltered) {
         String own = ProjectContext.project();
         SortedMap<String, ProjectUsage> usage = ProjectUsage.of(unfiltered);
         return unfiltered.projects().all().entrySet().stream()
@@ -27,11 +27,11 @@ public final class ProjectViews {
                 .toList();
     }
 
-    private static ProjectSchemas.Project view(
+    private static Schemas.Project view(
             String name, ProjectAmounts quotas, ProjectUsage usage) {
-        return new ProjectSchemas.Project(
+        return new Schemas.Project(
                 name,
-                new ProjectSchemas.Quotas(
+                new Schemas.Quotas(
                         quota(quotas.bytes()),
                         quota(quotas.volumes()),
                         quota(quotas.snapshots()),
@@ -44,8 +44,8 @@ public final class ProjectViews {
         return limit == ProjectAmounts.UNLIMITED ? null : limit;
     }
 
-    private static ProjectSchemas.ProjectUsage view(ProjectAmounts used) {
-        return new ProjectSchemas.ProjectUsage(
+    private static Schemas.ProjectUsage view(ProjectAmounts used) {
+        return new Schemas.ProjectUsage(
                 used.bytes(), used.volumes(), used.snapshots(), used.hosts());
     }
 }

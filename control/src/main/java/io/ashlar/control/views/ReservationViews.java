@@ -1,6 +1,6 @@
 package io.ashlar.control.views;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.reservation.LegacyReservation;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.Registration;
@@ -23,11 +23,11 @@ public final class ReservationViews {
     }
 
     /** Null if no host has ever registered or reserved. */
-    public static VolumeSchemas.@Nullable Reservations of(ReservationTable table) {
+    public static Schemas.@Nullable Reservations of(ReservationTable table) {
         if (table.with(WriteProtection.NONE).equals(ReservationTable.EMPTY)) {
             return null;
         }
-        List<VolumeSchemas.Registrant> registrants =
+        List<Schemas.Registrant> registrants =
                 table.registrations().entrySet().stream()
                         .map(each -> registrant(each.getKey(), each.getValue()))
                         .toList();
@@ -35,7 +35,7 @@ public final class ReservationViews {
         Nexus holder = held == null ? null : held.holder();
         Registration registration = holder == null ? null : table.registrations().get(holder);
         LegacyReservation legacy = table.legacy();
-        return new VolumeSchemas.Reservations(
+        return new Schemas.Reservations(
                 table.generation(),
                 held == null ? null : held.type().name().toLowerCase(Locale.ROOT).replace('_', ' '),
                 holder == null || registration == null ? null : registrant(holder, registration),
@@ -43,8 +43,8 @@ public final class ReservationViews {
                 registrants);
     }
 
-    private static VolumeSchemas.Registrant registrant(Nexus nexus, Registration registration) {
-        return new VolumeSchemas.Registrant(
+    private static Schemas.Registrant registrant(Nexus nexus, Registration registration) {
+        return new Schemas.Registrant(
                 nexus.initiatorPort(),
                 nexus.targetPort(),
                 HexFormat.of().toHexDigits(registration.key()));

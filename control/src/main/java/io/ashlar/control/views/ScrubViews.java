@@ -1,6 +1,6 @@
 package io.ashlar.control.views;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.Sizes;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.VolumeRecord;
@@ -18,7 +18,7 @@ public final class ScrubViews {
     private ScrubViews() {}
 
     /** Summarizes this node's scrubs. */
-    public static ClusterSchemas.NodeScrub of(List<ScrubStatus> scrubs, ControlState state) {
+    public static Schemas.NodeScrub of(List<ScrubStatus> scrubs, ControlState state) {
         int running = 0;
         int waiting = 0;
         int lightDone = 0;
@@ -30,9 +30,9 @@ public final class ScrubViews {
         long damaged = 0;
         long repaired = 0;
         long inconsistent = 0;
-        List<ClusterSchemas.Lost> lost = new ArrayList<>();
+        List<Schemas.Lost> lost = new ArrayList<>();
         SortedMap<String, Integer> problems = new TreeMap<>();
-        SortedMap<String, ClusterSchemas.Scrubbed> scrubbed = new TreeMap<>();
+        SortedMap<String, Schemas.Scrubbed> scrubbed = new TreeMap<>();
         for (ScrubStatus scrub : scrubs) {
             running += scrub.state() == ScrubStatus.State.RUNNING ? 1 : 0;
             waiting += scrub.state() == ScrubStatus.State.WAITING ? 1 : 0;
@@ -50,13 +50,13 @@ public final class ScrubViews {
             }
             scrubbed.put(
                     scrub.pg().toString(),
-                    new ClusterSchemas.Scrubbed(
+                    new Schemas.Scrubbed(
                             seconds(scrub.sinceLightNanos()), seconds(scrub.sinceDeepNanos())));
             if (!scrub.problem().isEmpty()) {
                 problems.merge(scrub.problem(), 1, Integer::sum);
             }
         }
-        return new ClusterSchemas.NodeScrub(
+        return new Schemas.NodeScrub(
                 scrubs.size(),
                 running,
                 waiting,
@@ -78,10 +78,10 @@ public final class ScrubViews {
         return nanos < 0 ? null : nanos / NANOS_PER_SECOND;
     }
 
-    private static ClusterSchemas.Lost lost(ControlState state, ScrubStatus.BlockLocation place) {
+    private static Schemas.Lost lost(ControlState state, ScrubStatus.BlockLocation place) {
         VolumeRecord volume = state.volumes().get(place.chunk().volume());
         int chunkBytes = volume == null ? Sizes.CHUNK_BYTES_DEFAULT : volume.chunkBytes();
-        return new ClusterSchemas.Lost(
+        return new Schemas.Lost(
                 volume == null ? place.chunk().volume().toString() : volume.name(),
                 place.chunk().index() * chunkBytes + (long) place.block() * Sizes.BLOCK_BYTES,
                 Sizes.BLOCK_BYTES);

@@ -1,7 +1,7 @@
 package io.ashlar.control.views;
 
-import io.ashlar.api.UpgradeSchemas;
-import io.ashlar.api.UpgradeSchemas.Phase;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Phase;
 import io.ashlar.common.Build;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 public final class UpgradeViews {
     private UpgradeViews() {}
 
-    public static UpgradeSchemas.Formats formats(ControlState state) {
+    public static Schemas.Formats formats(ControlState state) {
         FormatVersion active = state.versions().formats();
-        return new UpgradeSchemas.Formats(
+        return new Schemas.Formats(
                 active.number(), active.wire(), active.state(), active.device());
     }
 
-    static UpgradeSchemas.@Nullable Build build(ControlState state, NodeId node) {
+    static Schemas.@Nullable Build build(ControlState state, NodeId node) {
         Build build = state.versions().builds().get(node);
         return build == null
                 ? null
-                : new UpgradeSchemas.Build(
+                : new Schemas.Build(
                         build.software(), build.oldestFormat(), build.newestFormat());
     }
 

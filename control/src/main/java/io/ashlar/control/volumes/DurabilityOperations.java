@@ -1,6 +1,6 @@
 package io.ashlar.control.volumes;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.core.Barriers;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
@@ -24,7 +24,7 @@ public final class DurabilityOperations {
     }
 
     /** Works online. On return, all acknowledged writes are on stable storage. */
-    public VolumeSchemas.Volume set(String name, VolumeSchemas.VolumeSettings wanted) {
+    public Schemas.Volume set(String name, Schemas.VolumeSettings wanted) {
         if (wanted.durability() == null) {
             throw ControlException.invalid("'durability' is missing", "give 'sync'");
         }

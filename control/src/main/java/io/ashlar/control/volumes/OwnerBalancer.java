@@ -1,8 +1,8 @@
 package io.ashlar.control.volumes;
 
-import io.ashlar.api.HostSchemas.HostPaths;
-import io.ashlar.api.StatisticsSchemas.IoCounts;
-import io.ashlar.api.StatisticsSchemas.OwnerCounts;
+import io.ashlar.api.Schemas.HostPaths;
+import io.ashlar.api.Schemas.IoCounts;
+import io.ashlar.api.Schemas.OwnerCounts;
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;

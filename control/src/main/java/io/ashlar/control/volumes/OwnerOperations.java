@@ -1,6 +1,6 @@
 package io.ashlar.control.volumes;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ChangeRequest;
@@ -44,7 +44,7 @@ public final class OwnerOperations {
 
     // ---- moves
 
-    public VolumeSchemas.Moved move(String name, VolumeSchemas.MoveVolume request) {
+    public Schemas.Moved move(String name, Schemas.MoveVolume request) {
         Integer node = request.node();
         if (node == null || node < 1 || node > 65_535) {
             throw ControlException.invalid(
@@ -61,7 +61,7 @@ public final class OwnerOperations {
         MoveResult result = await(done);
         return switch (result.code()) {
             case MOVED ->
-                    new VolumeSchemas.Moved(
+                    new Schemas.Moved(
                             name, volume.owner().node().value(), node, result.accessEpoch());
             case ALREADY_OWNER ->
                     throw ControlException.conflict(
@@ -155,23 +155,23 @@ public final class OwnerOperations {
     // ---- fence certificates
 
     /** A volume's certificates from all reachable nodes, by access epoch. */
-    public VolumeSchemas.FenceProof proof(String name) {
+    public Schemas.FenceProof proof(String name) {
         ControlState state = control.newestKnown();
         VolumeRecord volume = Lookup.volume(state, name);
-        Map<NodeId, VolumeSchemas.FenceProof> answers = ask(state, volume.id());
-        List<VolumeSchemas.OwnerChange> changes = new ArrayList<>();
-        List<VolumeSchemas.IngressSwitch> switches = new ArrayList<>();
+        Map<NodeId, Schemas.FenceProof> answers = ask(state, volume.id());
+        List<Schemas.OwnerChange> changes = new ArrayList<>();
+        List<Schemas.IngressSwitch> switches = new ArrayList<>();
         long refused = 0;
-        for (VolumeSchemas.FenceProof answer : answers.values()) {
+        for (Schemas.FenceProof answer : answers.values()) {
             changes.addAll(answer.ownerChanges());
             switches.addAll(answer.ingressSwitches());
             refused += answer.refused();
         }
-        changes.sort(Comparator.comparing(VolumeSchemas.OwnerChange::accessEpoch));
+        changes.sort(Comparator.comparing(Schemas.OwnerChange::accessEpoch));
         switches.sort(
-                Comparator.comparing(VolumeSchemas.IngressSwitch::accessEpoch)
-                        .thenComparing(VolumeSchemas.IngressSwitch::mark));
-        return new VolumeSchemas.FenceProof(
+                Comparator.comparing(Schemas.IngressSwitch::accessEpoch)
+                        .thenComparing(Schemas.IngressSwitch::mark));
+        return new Schemas.FenceProof(
                 name,
                 answers.keySet().stream().map(NodeId::value).toList(),
                 refused,
@@ -182,22 +182,22 @@ public final class OwnerOperations {
     /** How many requests for a volume the reachable nodes have rejected as fenced. */
     long refused(ControlState state, VolumeId volume) {
         return ask(state, volume).values().stream()
-                .mapToLong(VolumeSchemas.FenceProof::refused)
+                .mapToLong(Schemas.FenceProof::refused)
                 .sum();
     }
 
-    private Map<NodeId, VolumeSchemas.FenceProof> ask(ControlState state, VolumeId volume) {
+    private Map<NodeId, Schemas.FenceProof> ask(ControlState state, VolumeId volume) {
         NodeId self = local.self().node();
         List<NodeRecord> others =
                 state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
-        Map<NodeId, VolumeSchemas.FenceProof> answers =
+        Map<NodeId, Schemas.FenceProof> answers =
                 new TreeMap<>(peers.fenceProofs(others, volume));
         answers.put(self, localProof(volume));
         return answers;
     }
 
     /** This node's certificates. */
-    public VolumeSchemas.FenceProof localProof(String id) {
+    public Schemas.FenceProof localProof(String id) {
         try {
             return localProof(new VolumeId(Long.parseLong(id)));
         } catch (IllegalArgumentException e) {
@@ -206,16 +206,16 @@ public final class OwnerOperations {
         }
     }
 
-    private VolumeSchemas.FenceProof localProof(VolumeId volume) {
-        List<VolumeSchemas.OwnerChange> changes = new ArrayList<>();
-        List<VolumeSchemas.IngressSwitch> switches = new ArrayList<>();
+    private Schemas.FenceProof localProof(VolumeId volume) {
+        List<Schemas.OwnerChange> changes = new ArrayList<>();
+        List<Schemas.IngressSwitch> switches = new ArrayList<>();
         for (FenceCertificate certificate : local.moves().certificates(volume)) {
             switch (certificate) {
                 case FenceCertificate.OwnerChange change -> changes.add(view(change));
                 case FenceCertificate.IngressSwitch change -> switches.add(view(change));
             }
         }
-        return new VolumeSchemas.FenceProof(
+        return new Schemas.FenceProof(
                 Long.toString(volume.value()),
                 List.of(local.self().node().value()),
                 local.moves().counters().refusedByVolume().getOrDefault(volume, 0L),
@@ -223,10 +223,10 @@ public final class OwnerOperations {
                 switches);
     }
 
-    private VolumeSchemas.OwnerChange view(FenceCertificate.OwnerChange change) {
+    private Schemas.OwnerChange view(FenceCertificate.OwnerChange change) {
         FenceCertificate.Times times = change.times();
         long start = times.requested();
-        return new VolumeSchemas.OwnerChange(
+        return new Schemas.OwnerChange(
                 change.accessEpoch(),
                 change.formerEpoch(),
                 change.cause().name(),
@@ -245,7 +245,7 @@ public final class OwnerOperations {
                 millis(change.pauseNanos()),
                 change.confirmations().stream()
                         .map(c ->
-                                new VolumeSchemas.Confirmation(
+                                new Schemas.Confirmation(
                                         c.group(),
                                         c.primary().toString(),
                                         c.primaryEpoch(),
@@ -253,8 +253,8 @@ public final class OwnerOperations {
                         .toList());
     }
 
-    private VolumeSchemas.IngressSwitch view(FenceCertificate.IngressSwitch change) {
-        return new VolumeSchemas.IngressSwitch(
+    private Schemas.IngressSwitch view(FenceCertificate.IngressSwitch change) {
+        return new Schemas.IngressSwitch(
                 change.accessEpoch(),
                 change.host(),
                 change.former().toString(),

@@ -1,6 +1,6 @@
 package io.ashlar.control.volumes;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
@@ -20,7 +20,7 @@ public final class QosOperations {
     }
 
     /** Sets a volume's limits; an omitted one is unlimited. */
-    public VolumeSchemas.Qos limitVolume(String name, VolumeSchemas.Qos wanted) {
+    public Schemas.Qos limitVolume(String name, Schemas.Qos wanted) {
         VolumeRecord volume = Lookup.volume(control.current(), name);
         QosLimits limits = limits(wanted);
         control.submit(new Command.LimitVolume(volume.id(), limits));
@@ -33,7 +33,7 @@ public final class QosOperations {
     }
 
     /** Sets the limits of all volumes of a pool together. */
-    public VolumeSchemas.Qos limitPool(String name, VolumeSchemas.Qos wanted) {
+    public Schemas.Qos limitPool(String name, Schemas.Qos wanted) {
         Pool pool = Lookup.pool(control.current(), name);
         QosLimits limits = limits(wanted);
         control.submit(new Command.LimitPool(pool.id(), limits));
@@ -45,7 +45,7 @@ public final class QosOperations {
         control.submit(new Command.LimitPool(pool.id(), QosLimits.NONE));
     }
 
-    private static QosLimits limits(VolumeSchemas.Qos wanted) {
+    private static QosLimits limits(Schemas.Qos wanted) {
         QosLimits limits =
                 new QosLimits(
                         orZero(wanted.iops()),

@@ -1,6 +1,6 @@
 package io.ashlar.control.volumes;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.Secret;
 import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.control.contents.SnapshotContents;
@@ -55,8 +55,8 @@ public final class ResizeOperations {
     }
 
     /** Resizes a volume; shrinking must be requested explicitly. */
-    public VolumeSchemas.Volume resize(
-            String name, VolumeSchemas.ResizeVolume request, BooleanSupplier isClientGone) {
+    public Schemas.Volume resize(
+            String name, Schemas.ResizeVolume request, BooleanSupplier isClientGone) {
         boolean shrinks = Boolean.TRUE.equals(request.shrink());
         boolean discards = Boolean.TRUE.equals(request.discardData());
         if (discards && !shrinks) {

@@ -1,6 +1,6 @@
 package io.ashlar.control.volumes;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
@@ -28,13 +28,13 @@ public final class TrashOperations {
         this.volumes = volumes;
     }
 
-    public List<VolumeSchemas.TrashedVolume> list() {
+    public List<Schemas.TrashedVolume> list() {
         ControlState state = control.current();
         return trashed(state).stream().map(volume -> view(state, volume)).toList();
     }
 
     /** Deleted volumes that are kept for their snapshots and clones. */
-    public List<VolumeSchemas.DeletedVolume> listDeleted() {
+    public List<Schemas.DeletedVolume> listDeleted() {
         ControlState state = control.current();
         return state.volumes().values().stream()
                 .filter(VolumeRecord::isDeleted)
@@ -42,9 +42,9 @@ public final class TrashOperations {
                 .toList();
     }
 
-    private VolumeSchemas.DeletedVolume deletedView(ControlState state, VolumeRecord volume) {
-        VolumeSchemas.TrashedVolume common = view(state, volume);
-        return new VolumeSchemas.DeletedVolume(
+    private Schemas.DeletedVolume deletedView(ControlState state, VolumeRecord volume) {
+        Schemas.TrashedVolume common = view(state, volume);
+        return new Schemas.DeletedVolume(
                 common.id(),
                 common.name(),
                 volume.identity(),
@@ -58,11 +58,11 @@ public final class TrashOperations {
         return state.volumes().values().stream().filter(VolumeRecord::isInTrash).toList();
     }
 
-    private VolumeSchemas.TrashedVolume view(ControlState state, VolumeRecord volume) {
+    private Schemas.TrashedVolume view(ControlState state, VolumeRecord volume) {
         Trashed trashed = volume.traits().trashed().orElseThrow();
         Pool pool = state.pools().get(volume.pool());
         Instant until = Instant.ofEpochMilli(control.env().millis() + trashed.leftMillis());
-        return new VolumeSchemas.TrashedVolume(
+        return new Schemas.TrashedVolume(
                 volume.id().value(),
                 volume.name(),
                 pool == null ? "" : pool.name(),
@@ -73,7 +73,7 @@ public final class TrashOperations {
     }
 
     /** Restores a volume from the trash, and returns it. */
-    public VolumeSchemas.Volume restore(String which, VolumeSchemas.RestoreVolume request) {
+    public Schemas.Volume restore(String which, Schemas.RestoreVolume request) {
         VolumeRecord volume = one(which);
         String name = request.name() == null ? volume.name() : request.name();
         control.submit(new Command.RestoreVolume(volume.id(), name));

@@ -1,6 +1,6 @@
 package io.ashlar.control.volumes;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
@@ -59,23 +59,23 @@ public final class VolumeOperations {
     }
 
     /** All volumes, or those with the requested labels. */
-    public List<VolumeSchemas.Volume> list(@Nullable String labels) {
-        List<VolumeSchemas.Volume> all = cluster.views(control.current()).volumes();
+    public List<Schemas.Volume> list(@Nullable String labels) {
+        List<Schemas.Volume> all = cluster.views(control.current()).volumes();
 
         return all.stream().filter(volume -> Labels.match(volume.labels(), labels)).toList();
     }
 
-    public VolumeSchemas.Volume show(String name) {
+    public Schemas.Volume show(String name) {
         ControlState state = control.current();
         VolumeRecord volume = Lookup.volume(state, name);
         return cluster.views(state).volume(volume, fences.refused(state, volume.id()));
     }
 
-    public Creation.Result<VolumeSchemas.Volume> createOrFind(VolumeSchemas.CreateVolume request) {
+    public Creation.Result<Schemas.Volume> createOrFind(Schemas.CreateVolume request) {
         return Creation.run(request.existOk(), () -> existing(request), () -> create(request));
     }
 
-    private Optional<VolumeSchemas.Volume> existing(VolumeSchemas.CreateVolume request) {
+    private Optional<Schemas.Volume> existing(Schemas.CreateVolume request) {
         ControlState state = control.current();
         String name = name(request);
         VolumeRecord volume = state.volumeNamed(name).orElse(null);
@@ -101,21 +101,21 @@ public final class VolumeOperations {
         return Optional.of(show(name));
     }
 
-    private static Pool pool(ControlState state, VolumeSchemas.CreateVolume request) {
+    private static Pool pool(ControlState state, Schemas.CreateVolume request) {
         return Lookup.pool(state, request.pool() == null ? POOL_DEFAULT : request.pool());
     }
 
-    private static int logicalBlockBytes(VolumeSchemas.CreateVolume request) {
+    private static int logicalBlockBytes(Schemas.CreateVolume request) {
         return request.logicalBlockBytes() == null ? 512 : request.logicalBlockBytes();
     }
 
-    public VolumeSchemas.Volume create(VolumeSchemas.CreateVolume request) {
+    public Schemas.Volume create(Schemas.CreateVolume request) {
         control.submit(creation(request));
         return show(name(request));
     }
 
     /** The command that creates the requested volume. */
-    public Command creation(VolumeSchemas.CreateVolume request) {
+    public Command creation(Schemas.CreateVolume request) {
         String name = name(request);
         long bytes = bytes(request.size(), request.bytes());
         int chunkBytes = chunkBytes(request);
@@ -163,7 +163,7 @@ public final class VolumeOperations {
                         + " stable storage");
     }
 
-    private static String name(VolumeSchemas.CreateVolume request) {
+    private static String name(Schemas.CreateVolume request) {
         String name = request.name();
         if (name == null || !Projects.isWellFormed(name)) {
             throw ControlException.invalid(
@@ -194,7 +194,7 @@ public final class VolumeOperations {
         return bytes;
     }
 
-    private static int chunkBytes(VolumeSchemas.CreateVolume request) {
+    private static int chunkBytes(Schemas.CreateVolume request) {
         int bytes = request.chunkBytes() == null ? Sizes.CHUNK_BYTES_DEFAULT : request.chunkBytes();
         if (bytes < Sizes.CHUNK_BYTES_MIN
                 || bytes > Sizes.CHUNK_BYTES_MAX
@@ -226,7 +226,7 @@ public final class VolumeOperations {
     }
 
     /** Grows a volume; hosts get a unit attention (2A/09). The current size is a no-op. */
-    public VolumeSchemas.Volume resize(String name, VolumeSchemas.ResizeVolume request) {
+    public Schemas.Volume resize(String name, Schemas.ResizeVolume request) {
         long bytes = bytes(request.size(), request.bytes());
         change(name, v -> new Command.GrowVolume(v.id(), v.bytes(), bytes));
         return show(name);
@@ -294,7 +294,7 @@ public final class VolumeOperations {
     }
 
     /** Renames a volume; hosts are not affected. */
-    public VolumeSchemas.Volume rename(String name, VolumeSchemas.RenameVolume request) {
+    public Schemas.Volume rename(String name, Schemas.RenameVolume request) {
         String wanted = request.name();
         if (wanted == null) {
             throw ControlException.invalid("'name' is missing", "give the volume's new name");
@@ -308,7 +308,7 @@ public final class VolumeOperations {
     }
 
     /** Sets labels, and removes those that are null. */
-    public VolumeSchemas.Volume label(String name, VolumeSchemas.LabelVolume request) {
+    public Schemas.Volume label(String name, Schemas.LabelVolume request) {
         Labels labels = Labels.ofChange(request.labels());
         change(name, v -> new Command.LabelVolume(v.id(), labels.set(), labels.removed()));
         return show(name);

@@ -2,7 +2,7 @@ package io.ashlar.control.backups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.Backup;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.control.core.ControlException;
@@ -221,7 +221,7 @@ class BackupModelTest {
         assertThat(cluster.status().error()).doesNotContain("unexpected");
     }
 
-    private void deleting(UUID series, Supplier<BackupSchemas.BackupCleanup> work) {
+    private void deleting(UUID series, Supplier<Schemas.BackupCleanup> work) {
         boolean isFirst = interrupted.add(series);
         if (work.get().problems().isEmpty() && isFirst) {
             interrupted.remove(series);

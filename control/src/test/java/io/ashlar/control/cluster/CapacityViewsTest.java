@@ -2,8 +2,8 @@ package io.ashlar.control.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.ClusterSchemas.LocalCapacity;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.LocalCapacity;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.testsupport.Fixtures;
@@ -57,7 +57,7 @@ class CapacityViewsTest {
                         new NodeId(1), node(1, 1_000, 900),
                         new NodeId(2), node(2, 100_000, 0),
                         new NodeId(3), node(3, 100_000, 0));
-        ClusterSchemas.Capacity capacity = new CapacityViews(state, answers).all(null);
+        Schemas.Capacity capacity = new CapacityViews(state, answers).all(null);
         assertThat(capacity.leftBytes()).isEqualTo(200_100);
         assertThat(capacity.pools().getFirst().leftBytes()).isEqualTo(100);
         assertThat(new CapacityViews(state, Map.of()).all(null).pools().getFirst().leftBytes())

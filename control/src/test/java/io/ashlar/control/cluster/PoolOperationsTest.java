@@ -3,7 +3,7 @@ package io.ashlar.control.cluster;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 final class PoolOperationsTest {
     @Test
     void newReplicasMustFitIntoTheFreeSpace() {
-        var pool = new ClusterSchemas.PoolCapacity("p", 2, 8L << 30, 0, 0, 3L << 30);
+        var pool = new Schemas.PoolCapacity("p", 2, 8L << 30, 0, 0, 3L << 30);
         var capacity =
-                new ClusterSchemas.Capacity(
+                new Schemas.Capacity(
                         0, 0, 0, 0, List.of(pool), List.of(), null, List.of(), null);
         assertThatCode(() -> PoolOperations.checkSpace(capacity, "p", 3))
                 .doesNotThrowAnyException();

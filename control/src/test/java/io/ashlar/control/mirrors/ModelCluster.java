@@ -2,9 +2,9 @@ package io.ashlar.control.mirrors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.MirrorSchemas.PeerAttributes;
-import io.ashlar.api.MirrorSchemas.PeerReport;
-import io.ashlar.api.MirrorSchemas.PeerSnapshot;
+import io.ashlar.api.Schemas.PeerAttributes;
+import io.ashlar.api.Schemas.PeerReport;
+import io.ashlar.api.Schemas.PeerSnapshot;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;

@@ -2,7 +2,7 @@ package io.ashlar.control.mirrors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.MirrorSchemas.PeerSnapshot;
+import io.ashlar.api.Schemas.PeerSnapshot;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.MirrorChange;

@@ -2,14 +2,14 @@ package io.ashlar.control.views;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.ClusterSchemas.Copying;
+import io.ashlar.api.Schemas.Copying;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The time remaining covers all nodes, and the replicas that a job has not assigned yet. */
 class CopyingViewsTest {
     private final List<Copying> nodes =
-            List.of(Copying.of(3, 300, 250, 10), Copying.of(1, 100, 50, 20));
+            List.of(CopyingViews.estimate(3, 300, 250, 10), CopyingViews.estimate(1, 100, 50, 20));
 
     @Test
     void nodesAddUp() {
@@ -24,6 +24,6 @@ class CopyingViewsTest {
     @Test
     void nothingIsPromisedWithoutProgress() {
         assertThat(CopyingViews.sum(List.of(), 10)).isNull();
-        assertThat(CopyingViews.sum(List.of(Copying.of(1, 100, 100, 0)), 0).secondsLeft()).isNull();
+        assertThat(CopyingViews.sum(List.of(CopyingViews.estimate(1, 100, 100, 0)), 0).secondsLeft()).isNull();
     }
 }

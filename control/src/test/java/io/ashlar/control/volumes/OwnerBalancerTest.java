@@ -2,14 +2,12 @@ package io.ashlar.control.volumes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.BackupSchemas;
-import io.ashlar.api.HostSchemas.HostPath;
-import io.ashlar.api.HostSchemas.HostPaths;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.StatisticsSchemas.IoCounts;
-import io.ashlar.api.StatisticsSchemas.OwnerCounts;
-import io.ashlar.api.StatisticsSchemas.VolumeCounts;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.HostPath;
+import io.ashlar.api.Schemas.HostPaths;
+import io.ashlar.api.Schemas.IoCounts;
+import io.ashlar.api.Schemas.OwnerCounts;
+import io.ashlar.api.Schemas.VolumeCounts;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.Peers;
@@ -93,18 +91,18 @@ final class OwnerBalancerTest {
         }
 
         @Override
-        public Map<NodeId, NodeSchemas.Local> ask(Collection<NodeRecord> asked) {
+        public Map<NodeId, Schemas.Local> ask(Collection<NodeRecord> asked) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public Map<NodeId, VolumeSchemas.FenceProof> fenceProofs(
+        public Map<NodeId, Schemas.FenceProof> fenceProofs(
                 Collection<NodeRecord> asked, VolumeId volume) {
             throw new AssertionError("not needed");
         }
 
         @Override
-        public BackupSchemas.RepositoryCheck checkRepository(NodeRecord node, String repository) {
+        public Schemas.RepositoryCheck checkRepository(NodeRecord node, String repository) {
             throw new AssertionError("not needed");
         }
 

@@ -1,26 +1,23 @@
 package io.ashlar.http.client;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.MirrorSchemas;
-import io.ashlar.api.MirrorSchemas.PeerAttributes;
-import io.ashlar.api.MirrorSchemas.PeerReport;
-import io.ashlar.api.MirrorSchemas.PeerSnapshot;
-import io.ashlar.api.PlainHttp;
-import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.ApiClient;
+import io.ashlar.api.ClientJson;
+import io.ashlar.api.Request;
+import io.ashlar.api.Response;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.PeerAttributes;
+import io.ashlar.api.Schemas.PeerReport;
+import io.ashlar.api.Schemas.PeerSnapshot;
+import io.ashlar.api.TlsContexts;
 import io.ashlar.common.Clock;
 import io.ashlar.common.Reason;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.mirrors.PeerClient;
 import io.ashlar.control.mirrors.Window;
-import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.http.contract.Json;
 import io.ashlar.metadata.state.MirrorPeer;
 import io.ashlar.security.ClusterTrust;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,11 +27,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
@@ -58,7 +54,7 @@ public final class HttpPeerClient implements PeerClient {
     private final List<String> urls;
     private final String token;
     private final Clock clock;
-    private final HttpClient http;
+    private final ApiClient client;
     private final Semaphore reads = new Semaphore(READS_MAX, true);
     private final Semaphore shortRequests = new Semaphore(SHORT_REQUESTS_MAX, true);
     private final AtomicInteger turn = new AtomicInteger();
@@ -74,22 +70,19 @@ public final class HttpPeerClient implements PeerClient {
                 link.addresses().stream()
                         .map(address -> (isSecure ? "https://" : "http://") + address)
                         .toList();
-        HttpClient.Builder builder = PlainHttp.client(CONNECT_TIMEOUT);
-        if (isSecure) {
-            builder.sslContext(ClusterTrust.pinned(link.caFingerprint()).context());
-        }
+        SSLContext tls = isSecure ? ClusterTrust.pinned(link.caFingerprint()).context() : TlsContexts.none();
         // No callback blocks, and handing each TLS record to another thread costs more than
         // decrypting it.
-        http = builder.executor(Runnable::run).build();
+        client = new ApiClient(tls, CONNECT_TIMEOUT, Runnable::run);
     }
 
     @Override
-    public void pair(MirrorSchemas.PeerPairing pairing) {
+    public void pair(Schemas.PeerPairing pairing) {
         send("/v1/peer/pairing", pairing, shortRequests, SHORT_TIMEOUT);
     }
 
     @Override
-    public void offer(UUID mirror, MirrorSchemas.PeerOffer offer) {
+    public void offer(UUID mirror, Schemas.PeerOffer offer) {
         send("/v1/peer/mirrors/" + mirror, offer, shortRequests, SHORT_TIMEOUT);
     }
 
@@ -131,14 +124,14 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     @Override
-    public SnapshotSchemas.Extents extents(Remote volume, Optional<UUID> base, long offset) {
+    public Schemas.Extents extents(Remote volume, Optional<UUID> base, long offset) {
         return parse(
                 read(
                         path(volume)
                                 + "/extents?offset="
                                 + offset
                                 + base.map(id -> "&base=" + id).orElse("")),
-                SnapshotSchemas.Extents.class);
+                Schemas.Extents.class);
     }
 
     @Override
@@ -147,9 +140,9 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     @Override
-    public MirrorSchemas.PeerDigest digest(Remote volume, long offset) {
+    public Schemas.PeerDigest digest(Remote volume, long offset) {
         return parse(
-                read(path(volume) + "/digest?offset=" + offset), MirrorSchemas.PeerDigest.class);
+                read(path(volume) + "/digest?offset=" + offset), Schemas.PeerDigest.class);
     }
 
     private byte[] read(String path) {
@@ -175,59 +168,32 @@ public final class HttpPeerClient implements PeerClient {
     private byte[] sendToAny(String path, @Nullable Object body, Duration timeout)
             throws InterruptedException {
         long end = clock.nanos() + timeout.toNanos();
-        ControlException failure = unreachable("timed out");
+        // The timeout for the response's headers leaves time for another node.
+Duration headers = Duration.ofSeconds(Math.min(20, timeout.toSeconds() / 2));
+var request = new Request(body == null ? "GET" : "POST", path, body, headers).token(token);
+ControlException failure = unreachable("timed out");
         for (String url : inOrder()) {
             long left = end - clock.nanos();
             if (left <= 0) {
                 break;
             }
-            var answer =
-                    http.sendAsync(
-                            request(url + path, body, timeout),
-                            HttpResponse.BodyHandlers.limiting(
-                                    HttpResponse.BodyHandlers.ofByteArray(), BODY_BYTES_MAX));
             try {
-                HttpResponse<byte[]> response = answer.get(left, TimeUnit.NANOSECONDS);
-                if (response.statusCode() / 100 == 2) {
+ Response response = client.send(URI.create(url), request, Duration.ofNanos(left), BODY_BYTES_MAX);
+ if (response.isSuccess()) {
                     failedNanos.remove(url);
                     return response.body();
                 }
                 failure = refusal(response);
-                if (response.statusCode() < 500) {
+                if (response.status() < 500) {
                     throw failure;
                 }
-            } catch (ExecutionException e) {
-                failure =
-                        unreachable(
-                                Reason.of(
-                                        e.getCause() instanceof IOException cause
-                                                ? cause
-                                                : new IOException(e.getCause())));
-            } catch (TimeoutException _) {
-                failure = unreachable("timed out");
-            } finally {
-                answer.cancel(true);
-            }
+            } catch (IOException e) { failure = unreachable(Reason.of(e)); }
             failedNanos.put(url, clock.nanos());
         }
         throw failure;
     }
 
-    private HttpRequest request(String url, @Nullable Object body, Duration timeout) {
-        // Up to the response's headers; this leaves time for another node.
-        Duration headers = Duration.ofSeconds(Math.min(20, timeout.toSeconds() / 2));
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(url))
-                        .timeout(headers)
-                        .header("Authorization", "Bearer " + token);
-        if (body != null) {
-            request.header("Content-Type", ApiResponse.JSON)
-                    .POST(
-                            HttpRequest.BodyPublishers.ofByteArray(
-                                    Json.PEERS.writeValueAsBytes(body)));
-        }
-        return request.build();
-    }
+
 
     /** Round robin; nodes that have failed lately come last, the latest failure at the end. */
     private List<String> inOrder() {
@@ -241,8 +207,7 @@ public final class HttpPeerClient implements PeerClient {
         return order;
     }
 
-    private ControlException refusal(HttpResponse<byte[]> response) {
-        ClusterSchemas.Failure failure = parse(response.body(), ClusterSchemas.Failure.class);
+    private ControlException refusal(Response response) { Schemas.Failure failure = response.failure().orElseThrow(this::wrongServer);
         return ControlException.conflict(
                 REFUSED,
                 "peer " + name + ": " + PeerClient.printable(failure.message()),
@@ -251,7 +216,7 @@ public final class HttpPeerClient implements PeerClient {
 
     private <T> T parse(byte[] body, Class<T> type) {
         try {
-            return Json.PEERS.readValue(body, type);
+            return ClientJson.MAPPER.readValue(body, type);
         } catch (JacksonException _) {
             throw wrongServer();
         }
@@ -273,6 +238,6 @@ public final class HttpPeerClient implements PeerClient {
 
     @Override
     public void close() {
-        http.shutdownNow();
+        client.close();
     }
 }

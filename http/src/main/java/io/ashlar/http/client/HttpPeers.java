@@ -1,21 +1,21 @@
 package io.ashlar.http.client;
 
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.PlainHttp;
+import io.ashlar.api.ApiClient;
+import io.ashlar.api.ClientJson;
+import io.ashlar.api.Request;
+import io.ashlar.api.Response;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.TlsContexts;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Reason;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.http.contract.Json;
 import io.ashlar.metadata.command.AdminRequest;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.security.PeerTls;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,28 +24,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
-import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 
 /** Queries the other nodes through their admin APIs. */
 public final class HttpPeers implements NodeClient, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final String scheme;
-    private final HttpClient client;
+    private final ApiClient client;
 
     /** In a secure cluster this node's certificate authenticates its requests. */
     public HttpPeers(Optional<PeerTls> tls) {
-        HttpClient.Builder builder = PlainHttp.client(TIMEOUT);
-        tls.ifPresent(peer ->
-                builder.sslContext(
-                        peer.trust().withServersIn(peer.membership()).context(peer.keys())));
+        SSLContext context = tls.map(peer -> peer.trust().withServersIn(peer.membership()).context(peer.keys())).orElseGet(TlsContexts::none);
         scheme = tls.isPresent() ? "https://" : "http://";
-        client = builder.executor(Executors.newVirtualThreadPerTaskExecutor()).build();
+        client = new ApiClient(context, TIMEOUT, Executors.newVirtualThreadPerTaskExecutor());
     }
 
     @Override
-    public Map<NodeId, NodeSchemas.Local> ask(Collection<NodeRecord> nodes) {
-        Map<NodeId, NodeSchemas.Local> answers = get(nodes, "/v1/local", NodeSchemas.Local.class);
+    public Map<NodeId, Schemas.Local> ask(Collection<NodeRecord> nodes) {
+        Map<NodeId, Schemas.Local> answers = get(nodes, "/v1/local", Schemas.Local.class);
         answers.entrySet().removeIf(each -> each.getValue().node() != each.getKey().value());
         return answers;
     }
@@ -68,53 +65,33 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
     }
 
     private <T> void get(NodeRecord node, String path, Class<T> type, Map<NodeId, T> answers) {
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(scheme + node.addresses().api() + path))
-                        .timeout(TIMEOUT)
-                        .build();
-        try {
-            var response = client.send(request, HttpResponse.BodyHandlers.ofByteArray());
-            if (response.statusCode() == 200) {
-                answers.put(node.id(), Json.PEERS.readValue(response.body(), type));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (java.io.IOException | RuntimeException e) {
+        try { answers.put(node.id(), ClientJson.MAPPER.readValue(download(node, path, TIMEOUT), type)); } catch (RuntimeException e) {
             // No response, or an unparsable one: the node counts as down.
         }
     }
 
     @Override
     public ApiResponse post(NodeRecord node, String path, Object body, Duration timeout) {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(scheme + node.addresses().api() + path))
-                        .timeout(timeout)
-                        .header("Content-Type", "application/json")
-                        .POST(
-                                HttpRequest.BodyPublishers.ofByteArray(
-                                        Json.PEERS.writeValueAsBytes(body)));
+        var request = new Request("POST", path, body, timeout);
         Optional<ChangeRequest> change = ChangeRequest.current();
-        change.ifPresent(c -> request.headers(origin(c.toAdminRequest())));
-        var response = send(node, request.build());
-        if (response.statusCode() / 100 == 2) {
+        change.ifPresent(c -> addOrigin(request, c.toAdminRequest()));
+        var response = send(node, request);
+        if (response.isSuccess()) {
             change.ifPresent(ChangeRequest::onStep);
         }
-        return new ApiResponse(response.statusCode(), ApiResponse.JSON, response.body());
+        return new ApiResponse(response.status(), ApiResponse.JSON, response.body());
     }
 
     @Override
     public byte[] download(NodeRecord node, String path, Duration timeout) {
-        URI uri = URI.create(scheme + node.addresses().api() + path);
-        var response = send(node, HttpRequest.newBuilder(uri).timeout(timeout).build());
-        if (response.statusCode() != 200) {
-            throw silent(node, "status " + response.statusCode());
+        var response = send(node, new Request("GET", path, null, timeout));
+        if (response.status() != 200) {
+            throw silent(node, "status " + response.status());
         }
         return response.body();
     }
 
-    private HttpResponse<byte[]> send(NodeRecord node, HttpRequest request) {
-        try {
-            return client.send(request, HttpResponse.BodyHandlers.ofByteArray());
+    private Response send(NodeRecord node, Request request) { try { return client.send(URI.create(scheme + node.addresses().api()), request);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw silent(node, "interrupted");
@@ -132,19 +109,11 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
 
     @Override
     public void close() {
-        client.shutdownNow();
+        client.close();
     }
 
     /** Headers that make the other node audit the original caller. */
-    private static String[] origin(AdminRequest request) {
-        return Stream.of(
-                        ApiRequest.FOR_HEADER,
-                        request.address(),
-                        ApiRequest.USER_HEADER,
-                        request.user(),
-                        ApiRequest.TOKEN_HEADER,
-                        request.token())
-                .map(text -> text.replaceAll("[^ -~]", "?"))
-                .toArray(String[]::new);
+    private static void addOrigin(Request request, AdminRequest origin) {
+request.header(ApiRequest.FOR_HEADER, origin.address()).header(ApiRequest.USER_HEADER, origin.user()).header(ApiRequest.TOKEN_HEADER, origin.token());
     }
 }

@@ -1,16 +1,11 @@
 package io.ashlar.http.client;
 
-import io.ashlar.api.AccessSchemas;
-import io.ashlar.api.BackupSchemas;
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HostSchemas;
-import io.ashlar.api.StatisticsSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.ClientJson;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.Peers;
 import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.http.contract.Json;
 import io.ashlar.metadata.state.NodeRecord;
 import java.time.Duration;
 import java.util.Collection;
@@ -22,13 +17,13 @@ public interface NodeClient extends Peers {
     /** The routes of the reports that a node gives about itself. */
     Map<Class<?>, String> REPORTS =
             Map.of(
-                    ClusterSchemas.LocalCapacity.class,
+                    Schemas.LocalCapacity.class,
                     "/v1/local/capacity",
-                    StatisticsSchemas.OwnerCounts.class,
+                    Schemas.OwnerCounts.class,
                     "/v1/local/statistics",
-                    HostSchemas.HostPaths.class,
+                    Schemas.HostPaths.class,
                     "/v1/local/paths",
-                    AccessSchemas.JoinTokenList.class,
+                    Schemas.JoinTokenList.class,
                     "/v1/local/join-tokens");
 
     Duration CHECK_TIMEOUT = Duration.ofSeconds(15);
@@ -44,19 +39,19 @@ public interface NodeClient extends Peers {
     }
 
     @Override
-    default Map<NodeId, VolumeSchemas.FenceProof> fenceProofs(
+    default Map<NodeId, Schemas.FenceProof> fenceProofs(
             Collection<NodeRecord> nodes, VolumeId volume) {
         return get(
                 nodes,
                 "/v1/local/volumes/" + volume.value() + "/fence-proof",
-                VolumeSchemas.FenceProof.class);
+                Schemas.FenceProof.class);
     }
 
     @Override
-    default BackupSchemas.RepositoryCheck checkRepository(NodeRecord node, String repository) {
+    default Schemas.RepositoryCheck checkRepository(NodeRecord node, String repository) {
         String path = "/v1/local/backup-repositories/" + repository + "/check";
-        return Json.PEERS.readValue(
-                download(node, path, CHECK_TIMEOUT), BackupSchemas.RepositoryCheck.class);
+        return ClientJson.MAPPER.readValue(
+                download(node, path, CHECK_TIMEOUT), Schemas.RepositoryCheck.class);
     }
 
     /**

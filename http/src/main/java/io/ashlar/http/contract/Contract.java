@@ -1,5 +1,6 @@
 package io.ashlar.http.contract;
 
+import io.ashlar.api.Schemas;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -76,7 +77,7 @@ public final class Contract {
     }
 
     private static JsonNode read() {
-        try (InputStream in = Contract.class.getResourceAsStream(RESOURCE)) {
+        try (InputStream in = Schemas.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {
                 throw new IllegalStateException(RESOURCE + " is not in this build");
             }

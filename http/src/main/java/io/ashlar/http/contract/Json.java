@@ -1,6 +1,5 @@
 package io.ashlar.http.contract;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
@@ -21,17 +20,7 @@ public final class Json {
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .build();
 
-    /**
-     * For requests to other nodes, which may run another build: a response may have more fields or
-     * fewer, and a request leaves out the fields that it does not use.
-     */
-    public static final JsonMapper PEERS =
-            MAPPER.rebuild()
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                    .changeDefaultPropertyInclusion(
-                            inclusion -> inclusion.withValueInclusion(JsonInclude.Include.NON_NULL))
-                    .build();
+
 
     private Json() {}
 }

@@ -1,8 +1,6 @@
 package io.ashlar.http.routes;
 
-import io.ashlar.api.AccessSchemas;
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.ProjectSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.Operations;
 import io.ashlar.control.access.JoinTokenOperations;
 import io.ashlar.http.client.NodeClient;
@@ -21,7 +19,7 @@ final class AccessRoutes {
 
     static void add(Routes routes, Operations ops, NodeClient nodes, AuditEvents audit) {
         routes.get("/v1/identity", (r, p) -> r.caller().identity());
-        routes.named("/v1/tokens", r -> ops.tokens.list(), AccessSchemas.Token::name);
+        routes.named("/v1/tokens", r -> ops.tokens.list(), Schemas.Token::name);
         routes.raw(
                 "POST",
                 "/v1/tokens",
@@ -29,7 +27,7 @@ final class AccessRoutes {
                         ApiResponse.secret(
                                 201,
                                 ops.tokens.create(
-                                        r.body(AccessSchemas.CreateToken.class), r.caller())));
+                                        r.body(Schemas.CreateToken.class), r.caller())));
         routes.delete(
                 "/v1/tokens/{token}",
                 (r, p) -> ops.tokens.revoke(p.get("token"), r.flag("keepCreated"), r.caller()));
@@ -41,7 +39,7 @@ final class AccessRoutes {
                 "POST",
                 "/v1/join-tokens",
                 (r, p) -> {
-                    Long seconds = r.body(AccessSchemas.CreateJoinToken.class).lifetimeSeconds();
+                    Long seconds = r.body(Schemas.CreateJoinToken.class).lifetimeSeconds();
                     var token = ops.joinTokens.create(seconds, r.caller());
                     audit.record(
                             r,
@@ -59,7 +57,7 @@ final class AccessRoutes {
                 (r, p) -> {
                     ops.joins.authorize(r.caller());
                     return ApiResponse.secret(
-                            200, ops.joins.join(r.body(AccessSchemas.Join.class), r.caller()));
+                            200, ops.joins.join(r.body(Schemas.Join.class), r.caller()));
                 });
 
         routes.get("/v1/keys", (r, p) -> ops.keys.list());
@@ -72,13 +70,13 @@ final class AccessRoutes {
                 (r, p) ->
                         ApiResponse.ok(
                                 ops.keys.openStreamKey(
-                                        r.body(ClusterSchemas.OpenStreamKey.class), r.caller())));
+                                        r.body(Schemas.OpenStreamKey.class), r.caller())));
 
         String project = "/v1/projects/{project}";
-        routes.named("/v1/projects", r -> ops.projects.list(), ProjectSchemas.Project::name);
+        routes.named("/v1/projects", r -> ops.projects.list(), Schemas.Project::name);
         routes.create(
                 "/v1/projects",
-                (r, p) -> ops.projects.create(r.body(ProjectSchemas.CreateProject.class)));
+                (r, p) -> ops.projects.create(r.body(Schemas.CreateProject.class)));
         routes.get(project, (r, p) -> ops.projects.show(p.get("project")));
         routes.delete(project, (r, p) -> ops.projects.delete(p.get("project")));
         routes.add(
@@ -86,7 +84,7 @@ final class AccessRoutes {
                 project + "/quotas",
                 (r, p) ->
                         ops.projects.setQuotas(
-                                p.get("project"), r.body(ProjectSchemas.Quotas.class)));
+                                p.get("project"), r.body(Schemas.Quotas.class)));
         routes.add(
                 "PUT",
                 project + "/hosts/{host}",

@@ -1,6 +1,6 @@
 package io.ashlar.http.routes;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.control.Operations;
 import io.ashlar.control.access.Authenticator;
@@ -37,8 +37,8 @@ public final class AdminApi {
 
     private static final String DRY_RUN = "dryRun";
 
-    public static final ClusterSchemas.Failure INTERNAL_FAILURE =
-            new ClusterSchemas.Failure(
+    public static final Schemas.Failure INTERNAL_FAILURE =
+            new Schemas.Failure(
                     "internal",
                     "the node failed to answer, which is a bug",
                     "look at the log of the node, and report what it has of this");
@@ -188,7 +188,7 @@ public final class AdminApi {
             return new ApiResponse(204, ApiResponse.JSON, new byte[0], allow);
         }
         var failure =
-                new ClusterSchemas.Failure(
+                new Schemas.Failure(
                         "method_not_allowed",
                         request.method() + " is not possible at " + request.path(),
                         remedy);

@@ -1,6 +1,6 @@
 package io.ashlar.http.routes;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.metadata.state.AuditEntry;
@@ -24,7 +24,7 @@ public final class AuditRoutes {
     }
 
     /** The newest entries, in chronological order. */
-    List<ClusterSchemas.Audit> list(ApiRequest request) {
+    List<Schemas.Audit> list(ApiRequest request) {
         int limit =
                 request.query(
                         "limit",
@@ -37,9 +37,9 @@ public final class AuditRoutes {
                 .toList();
     }
 
-    private static ClusterSchemas.Audit view(AuditEntry entry) {
+    private static Schemas.Audit view(AuditEntry entry) {
         String detail = AuditSummary.withoutNames(entry.detail());
-        return new ClusterSchemas.Audit(
+        return new Schemas.Audit(
                 entry.index(),
                 Instant.ofEpochMilli(entry.millis()).truncatedTo(ChronoUnit.SECONDS).toString(),
                 entry.user().isEmpty() ? null : entry.user(),

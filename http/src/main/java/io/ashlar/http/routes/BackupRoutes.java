@@ -1,6 +1,6 @@
 package io.ashlar.http.routes;
 
-import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.Operations;
 
 /** Backup repositories, policies, restores and live imports. */
@@ -12,14 +12,14 @@ final class BackupRoutes {
         routes.named(
                 "/v1/backup-repositories",
                 r -> ops.repositories.list(),
-                BackupSchemas.BackupRepository::name);
+                Schemas.BackupRepository::name);
         routes.add(
                 "PUT",
                 one,
                 (r, p) ->
                         ops.repositories.set(
                                 p.get("repository"),
-                                r.body(BackupSchemas.SetBackupRepository.class)));
+                                r.body(Schemas.SetBackupRepository.class)));
         routes.delete(one, (r, p) -> ops.repositories.delete(p.get("repository")));
         routes.get(one + "/check", (r, p) -> ops.repositories.checkAll(p.get("repository")));
         routes.get(
@@ -44,24 +44,24 @@ final class BackupRoutes {
 
         String policy = "/v1/backup-policies/{policy}";
         routes.named(
-                "/v1/backup-policies", r -> ops.policies.list(), BackupSchemas.BackupPolicy::name);
+                "/v1/backup-policies", r -> ops.policies.list(), Schemas.BackupPolicy::name);
         routes.get(policy, (r, p) -> ops.policies.show(p.get("policy")));
         routes.add(
                 "PUT",
                 policy,
                 (r, p) ->
                         ops.policies.set(
-                                p.get("policy"), r.body(BackupSchemas.SetBackupPolicy.class)));
+                                p.get("policy"), r.body(Schemas.SetBackupPolicy.class)));
         routes.delete(policy, (r, p) -> ops.policies.delete(p.get("policy")));
         routes.add("POST", policy + "/run", (r, p) -> ops.policies.run(p.get("policy")));
         routes.add("POST", policy + "/verify", (r, p) -> ops.policies.verify(p.get("policy")));
 
-        routes.named("/v1/restores", r -> ops.restores.list(), BackupSchemas.Fill::volume);
+        routes.named("/v1/restores", r -> ops.restores.list(), Schemas.Fill::volume);
         routes.create(
                 "/v1/restores",
-                (r, p) -> ops.restores.restore(r.body(BackupSchemas.RestoreBackup.class)));
+                (r, p) -> ops.restores.restore(r.body(Schemas.RestoreBackup.class)));
         routes.create(
                 "/v1/live-imports",
-                (r, p) -> ops.restores.importLive(r.body(BackupSchemas.LiveImport.class)));
+                (r, p) -> ops.restores.importLive(r.body(Schemas.LiveImport.class)));
     }
 }

@@ -1,9 +1,6 @@
 package io.ashlar.http.routes;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.RecoverySchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.Operations;
 import io.ashlar.control.cluster.DigestOperations;
 import io.ashlar.control.core.ChangeRequest;
@@ -24,7 +21,7 @@ final class ClusterRoutes {
     static void add(Routes routes, Operations ops, NodeClient nodes) {
         routes.get("/v1/status", (r, p) -> ops.cluster.status());
         routes.get("/v1/local", (r, p) -> ops.cluster.local());
-        routes.named("/v1/placement-groups", r -> ops.cluster.groups(), NodeSchemas.Group::id);
+        routes.named("/v1/placement-groups", r -> ops.cluster.groups(), Schemas.Group::id);
         routes.get(
                 "/v1/placement-groups/{group}/digest",
                 (r, p) ->
@@ -43,22 +40,22 @@ final class ClusterRoutes {
         routes.get("/v1/ok-to-stop", (r, p) -> ops.stopChecks.check(r.query("nodes")));
 
         String node = "/v1/nodes/{node}";
-        routes.numbered("/v1/nodes", r -> ops.cluster.nodes(), NodeSchemas.Node::id);
+        routes.numbered("/v1/nodes", r -> ops.cluster.nodes(), Schemas.Node::id);
         routes.get(node, (r, p) -> ops.cluster.node(p.get("node")));
         routes.add(
                 "PUT",
                 node + "/state",
                 (r, p) ->
                         ops.nodes.setState(
-                                p.get("node"), r.body(NodeSchemas.NodeState.class).state()));
+                                p.get("node"), r.body(Schemas.NodeState.class).state()));
         routes.add(
                 "POST",
                 node + "/replace",
-                (r, p) -> ops.nodes.replace(p.get("node"), r.body(NodeSchemas.ReplaceNode.class)));
+                (r, p) -> ops.nodes.replace(p.get("node"), r.body(Schemas.ReplaceNode.class)));
         routes.add(
                 "PUT",
                 node + "/settings",
-                (r, p) -> ops.nodes.set(p.get("node"), r.body(NodeSchemas.NodeSettings.class)));
+                (r, p) -> ops.nodes.set(p.get("node"), r.body(Schemas.NodeSettings.class)));
         routes.delete(node, (r, p) -> ops.nodes.remove(p.get("node")));
         routes.add(
                 "PUT",
@@ -67,31 +64,31 @@ final class ClusterRoutes {
                         ops.devices.setState(
                                 p.get("node"),
                                 p.get("device"),
-                                r.body(NodeSchemas.DeviceState.class)));
+                                r.body(Schemas.DeviceState.class)));
         routes.raw(
                 "POST",
                 node + "/devices/{device}/replace",
                 (r, p) -> replaceDevice(ops, nodes, r, p.get("node"), p.get("device")));
 
         String pool = "/v1/pools/{pool}";
-        routes.numbered("/v1/pools", r -> ops.pools.list(), VolumeSchemas.Pool::id);
+        routes.numbered("/v1/pools", r -> ops.pools.list(), Schemas.Pool::id);
         routes.create(
-                "/v1/pools", (r, p) -> ops.pools.create(r.body(VolumeSchemas.CreatePool.class)));
+                "/v1/pools", (r, p) -> ops.pools.create(r.body(Schemas.CreatePool.class)));
         routes.get(pool, (r, p) -> ops.pools.show(p.get("pool")));
         routes.delete(pool, (r, p) -> ops.pools.delete(p.get("pool")));
         routes.add(
                 "PUT",
                 pool + "/settings",
-                (r, p) -> ops.pools.set(p.get("pool"), r.body(VolumeSchemas.PoolSettings.class)));
+                (r, p) -> ops.pools.set(p.get("pool"), r.body(Schemas.PoolSettings.class)));
         routes.add(
                 "PUT",
                 pool + "/qos",
-                (r, p) -> ops.qos.limitPool(p.get("pool"), r.body(VolumeSchemas.Qos.class)));
+                (r, p) -> ops.qos.limitPool(p.get("pool"), r.body(Schemas.Qos.class)));
         routes.delete(pool + "/qos", (r, p) -> ops.qos.freePool(p.get("pool")));
 
-        routes.numbered("/v1/jobs", r -> ops.jobs.list(), ClusterSchemas.Job::id);
+        routes.numbered("/v1/jobs", r -> ops.jobs.list(), Schemas.Job::id);
         routes.get("/v1/jobs/{job}", (r, p) -> ops.jobs.show(p.get("job")));
-        routes.create("/v1/jobs", (r, p) -> ops.jobs.start(r.body(ClusterSchemas.StartJob.class)));
+        routes.create("/v1/jobs", (r, p) -> ops.jobs.start(r.body(Schemas.StartJob.class)));
         for (Command.ChangeJob.Wish wish : Command.ChangeJob.Wish.values()) {
             routes.add(
                     "POST",
@@ -103,7 +100,7 @@ final class ClusterRoutes {
         routes.add(
                 "PATCH",
                 "/v1/settings",
-                (r, p) -> ops.settings.change(r.body(ClusterSchemas.Settings.class)));
+                (r, p) -> ops.settings.change(r.body(Schemas.Settings.class)));
         routes.get("/v1/upgrade", (r, p) -> ops.upgrades.show());
         routes.add("POST", "/v1/upgrade/finalize", (r, p) -> ops.upgrades.finalizeUpgrade());
         routes.get("/v1/recovery", (r, p) -> ops.recovery.show());
@@ -114,14 +111,14 @@ final class ClusterRoutes {
         routes.add(
                 "POST",
                 "/v1/recovery/release",
-                (r, p) -> ops.recovery.release(r.body(RecoverySchemas.ReleaseVolumes.class)));
+                (r, p) -> ops.recovery.release(r.body(Schemas.ReleaseVolumes.class)));
         routes.add("POST", "/v1/recovery/finish", (r, p) -> ops.recovery.finish());
     }
 
     /** Forwards the request if the device belongs to another node. */
     private static ApiResponse replaceDevice(
             Operations ops, NodeClient nodes, ApiRequest request, String node, String device) {
-        var body = request.body(NodeSchemas.ReplaceDevice.class);
+        var body = request.body(Schemas.ReplaceDevice.class);
         String path = request.path() + (ChangeRequest.isCurrentDryRun() ? "?dryRun=true" : "");
         return ops.devices
                 .otherNode(node, device)

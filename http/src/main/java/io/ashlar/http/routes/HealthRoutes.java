@@ -1,6 +1,6 @@
 package io.ashlar.http.routes;
 
-import io.ashlar.api.HealthSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.Operations;
 import io.ashlar.control.health.StatisticsOperations;
 import io.ashlar.http.contract.ApiRequest;
@@ -18,7 +18,7 @@ final class HealthRoutes {
         routes.add(
                 "PUT",
                 "/v1/health/mutes/{code}",
-                (r, p) -> ops.health.mute(p.get("code"), r.body(HealthSchemas.SetMute.class)));
+                (r, p) -> ops.health.mute(p.get("code"), r.body(Schemas.SetMute.class)));
         routes.delete(
                 "/v1/health/mutes/{code}",
                 (r, p) -> ops.health.unmute(p.get("code"), r.query("subject")));

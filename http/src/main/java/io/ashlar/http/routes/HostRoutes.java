@@ -1,6 +1,6 @@
 package io.ashlar.http.routes;
 
-import io.ashlar.api.HostSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.Operations;
 
 /** Hosts, host groups, their secrets, mappings and paths. */
@@ -9,9 +9,9 @@ final class HostRoutes {
 
     static void add(Routes routes, Operations ops) {
         String host = "/v1/hosts/{host}";
-        routes.named("/v1/hosts", r -> ops.hosts.list(), HostSchemas.Host::name);
+        routes.named("/v1/hosts", r -> ops.hosts.list(), Schemas.Host::name);
         routes.create(
-                "/v1/hosts", (r, p) -> ops.hosts.create(r.body(HostSchemas.CreateHost.class)));
+                "/v1/hosts", (r, p) -> ops.hosts.create(r.body(Schemas.CreateHost.class)));
         routes.get(host, (r, p) -> ops.hosts.show(p.get("host")));
         routes.delete(host, (r, p) -> ops.hosts.delete(p.get("host")));
         routes.add(
@@ -31,7 +31,7 @@ final class HostRoutes {
                 (r, p) ->
                         ops.hostSecrets.setChap(
                                 p.get("host"),
-                                r.body(HostSchemas.HostChap.class),
+                                r.body(Schemas.HostChap.class),
                                 r.flag("force")));
         routes.add(
                 "DELETE",
@@ -43,7 +43,7 @@ final class HostRoutes {
                 (r, p) ->
                         ops.hostSecrets.setDhchap(
                                 p.get("host"),
-                                r.body(HostSchemas.HostDhchap.class),
+                                r.body(Schemas.HostDhchap.class),
                                 r.flag("force")));
         routes.add(
                 "DELETE",
@@ -54,7 +54,7 @@ final class HostRoutes {
                 host + "/tls",
                 (r, p) ->
                         ops.hostSecrets.setTls(
-                                p.get("host"), r.body(HostSchemas.HostTls.class), r.flag("force")));
+                                p.get("host"), r.body(Schemas.HostTls.class), r.flag("force")));
         routes.add(
                 "DELETE",
                 host + "/tls",
@@ -68,7 +68,7 @@ final class HostRoutes {
                         ops.hosts.map(
                                 p.get("host"),
                                 p.get("volume"),
-                                r.body(HostSchemas.MapVolume.class)));
+                                r.body(Schemas.MapVolume.class)));
         routes.delete(
                 host + "/volumes/{volume}",
                 (r, p) -> ops.hosts.unmap(p.get("host"), p.get("volume")));
@@ -76,16 +76,16 @@ final class HostRoutes {
                 "PUT",
                 "/v1/volumes/{volume}/any-host",
                 (r, p) ->
-                        ops.hosts.mapToEvery(p.get("volume"), r.body(HostSchemas.MapVolume.class)));
+                        ops.hosts.mapToEvery(p.get("volume"), r.body(Schemas.MapVolume.class)));
         routes.delete(
                 "/v1/volumes/{volume}/any-host",
                 (r, p) -> ops.hosts.unmapFromEvery(p.get("volume")));
 
         String group = "/v1/host-groups/{group}";
-        routes.named("/v1/host-groups", r -> ops.hostGroups.list(), HostSchemas.HostGroup::name);
+        routes.named("/v1/host-groups", r -> ops.hostGroups.list(), Schemas.HostGroup::name);
         routes.create(
                 "/v1/host-groups",
-                (r, p) -> ops.hostGroups.create(r.body(HostSchemas.CreateHostGroup.class)));
+                (r, p) -> ops.hostGroups.create(r.body(Schemas.CreateHostGroup.class)));
         routes.get(group, (r, p) -> ops.hostGroups.show(p.get("group")));
         routes.delete(group, (r, p) -> ops.hostGroups.delete(p.get("group")));
         routes.add(
@@ -102,7 +102,7 @@ final class HostRoutes {
                         ops.hostGroups.map(
                                 p.get("group"),
                                 p.get("volume"),
-                                r.body(HostSchemas.MapVolume.class)));
+                                r.body(Schemas.MapVolume.class)));
         routes.delete(
                 group + "/volumes/{volume}",
                 (r, p) -> ops.hostGroups.unmap(p.get("group"), p.get("volume")));

@@ -1,6 +1,6 @@
 package io.ashlar.http.routes;
 
-import io.ashlar.api.MirrorSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.Operations;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlException;
@@ -18,7 +18,7 @@ final class MirrorRoutes {
 
     static void add(Routes routes, Operations ops, AuditEvents audit) {
         String peer = "/v1/mirror-peers/{peer}";
-        routes.named("/v1/mirror-peers", r -> ops.pairing.list(), MirrorSchemas.MirrorPeer::name);
+        routes.named("/v1/mirror-peers", r -> ops.pairing.list(), Schemas.MirrorPeer::name);
         routes.raw(
                 "POST",
                 peer + "/invitation",
@@ -26,25 +26,25 @@ final class MirrorRoutes {
                         ApiResponse.secret(
                                 200,
                                 ops.pairing.invite(
-                                        p.get("peer"), r.body(MirrorSchemas.InvitePeer.class))));
+                                        p.get("peer"), r.body(Schemas.InvitePeer.class))));
         routes.add(
                 "PUT",
                 peer,
-                (r, p) -> ops.pairing.add(p.get("peer"), r.body(MirrorSchemas.AddPeer.class)));
+                (r, p) -> ops.pairing.add(p.get("peer"), r.body(Schemas.AddPeer.class)));
         routes.add(
                 "PATCH",
                 peer,
                 (r, p) ->
-                        ops.pairing.change(p.get("peer"), r.body(MirrorSchemas.ChangePeer.class)));
+                        ops.pairing.change(p.get("peer"), r.body(Schemas.ChangePeer.class)));
         routes.delete(peer, (r, p) -> ops.pairing.remove(p.get("peer"), r.flag("force")));
 
         String one = "/v1/mirrors/{mirror}";
-        routes.named("/v1/mirrors", r -> ops.mirrors.list(), MirrorSchemas.MirrorStatus::name);
+        routes.named("/v1/mirrors", r -> ops.mirrors.list(), Schemas.MirrorStatus::name);
         routes.get(one, (r, p) -> ops.mirrors.show(p.get("mirror")));
         routes.add(
                 "PUT",
                 one,
-                (r, p) -> ops.mirrors.set(p.get("mirror"), r.body(MirrorSchemas.SetMirror.class)));
+                (r, p) -> ops.mirrors.set(p.get("mirror"), r.body(Schemas.SetMirror.class)));
         routes.delete(one, (r, p) -> ops.mirrors.delete(p.get("mirror"), r.flag("force")));
         routes.add("POST", one + "/sync", (r, p) -> ops.mirrors.sync(p.get("mirror")));
         routes.add("POST", one + "/failover", (r, p) -> ops.mirrors.failOver(p.get("mirror")));
@@ -59,7 +59,7 @@ final class MirrorRoutes {
                 one + "/rehearse",
                 (r, p) ->
                         ops.mirrors.rehearse(
-                                p.get("mirror"), r.body(MirrorSchemas.RehearseMirror.class)));
+                                p.get("mirror"), r.body(Schemas.RehearseMirror.class)));
         routes.add("POST", one + "/verify", (r, p) -> ops.mirrors.verify(p.get("mirror")));
 
         routes.addData(
@@ -68,7 +68,7 @@ final class MirrorRoutes {
                 (r, p) -> {
                     Caller.OfPeer caller = r.caller().peer();
                     UUID cluster =
-                            ops.pairing.accept(r.body(MirrorSchemas.PeerPairing.class), caller);
+                            ops.pairing.accept(r.body(Schemas.PeerPairing.class), caller);
                     audit.record(r, Map.of("cluster", cluster.toString()));
                     return ApiResponse.empty();
                 });
@@ -83,7 +83,7 @@ final class MirrorRoutes {
                 one,
                 (r, p) -> {
                     Caller.OfPeer caller = r.caller().peer();
-                    var offer = r.body(MirrorSchemas.PeerOffer.class);
+                    var offer = r.body(Schemas.PeerOffer.class);
                     if (peers.accept(caller, id(p.get("id")), offer)) {
                         audit.record(r, Map.of("mirror", String.valueOf(offer.name())));
                     }

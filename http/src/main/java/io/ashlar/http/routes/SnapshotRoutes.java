@@ -1,7 +1,6 @@
 package io.ashlar.http.routes;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.Operations;
 import io.ashlar.http.contract.ApiResponse;
 
@@ -26,7 +25,7 @@ final class SnapshotRoutes {
                 (r, p) ->
                         ApiResponse.of(
                                 ops.snapshots.createOrFind(
-                                        r.body(SnapshotSchemas.CreateSnapshot.class))));
+                                        r.body(Schemas.CreateSnapshot.class))));
         routes.get(one, (r, p) -> ops.snapshots.show(p.get("volume"), p.get("snapshot")));
         routes.add(
                 "PATCH",
@@ -35,7 +34,7 @@ final class SnapshotRoutes {
                         ops.snapshots.change(
                                 p.get("volume"),
                                 p.get("snapshot"),
-                                r.body(SnapshotSchemas.ChangeSnapshot.class)));
+                                r.body(Schemas.ChangeSnapshot.class)));
         routes.delete(
                 one,
                 (r, p) ->
@@ -47,7 +46,7 @@ final class SnapshotRoutes {
                         ops.snapshots.label(
                                 p.get("volume"),
                                 p.get("snapshot"),
-                                r.body(VolumeSchemas.LabelVolume.class)));
+                                r.body(Schemas.LabelVolume.class)));
         routes.add(
                 "POST",
                 one + "/rollback",
@@ -55,13 +54,13 @@ final class SnapshotRoutes {
                         ops.snapshots.rollBack(
                                 p.get("volume"),
                                 p.get("snapshot"),
-                                r.body(SnapshotSchemas.RollBack.class)));
+                                r.body(Schemas.RollBack.class)));
         routes.add(
                 "POST",
                 "/v1/volumes/{volume}/rewind",
                 (r, p) ->
                         ops.snapshots.rewind(
-                                p.get("volume"), r.body(SnapshotSchemas.Rewind.class)));
+                                p.get("volume"), r.body(Schemas.Rewind.class)));
 
         routes.raw(
                 "POST",
@@ -71,7 +70,7 @@ final class SnapshotRoutes {
                                 ops.clones.clone(
                                         p.get("volume"),
                                         p.get("snapshot"),
-                                        r.body(SnapshotSchemas.CloneVolume.class))));
+                                        r.body(Schemas.CloneVolume.class))));
         routes.raw(
                 "POST",
                 "/v1/volumes/{volume}/clone",
@@ -80,15 +79,15 @@ final class SnapshotRoutes {
                                 ops.clones.clone(
                                         p.get("volume"),
                                         null,
-                                        r.body(SnapshotSchemas.CloneVolume.class))));
+                                        r.body(Schemas.CloneVolume.class))));
 
-        routes.named("/v1/schedules", r -> ops.schedules.list(), SnapshotSchemas.Schedule::name);
+        routes.named("/v1/schedules", r -> ops.schedules.list(), Schemas.Schedule::name);
         routes.add(
                 "PUT",
                 "/v1/schedules/{schedule}",
                 (r, p) ->
                         ops.schedules.set(
-                                p.get("schedule"), r.body(SnapshotSchemas.SetSchedule.class)));
+                                p.get("schedule"), r.body(Schemas.SetSchedule.class)));
         routes.delete(
                 "/v1/schedules/{schedule}", (r, p) -> ops.schedules.delete(p.get("schedule")));
     }

@@ -1,6 +1,6 @@
 package io.ashlar.http.routes;
 
-import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.Operations;
 import io.ashlar.control.contents.SnapshotContents;
 import io.ashlar.control.core.ControlException;
@@ -62,7 +62,7 @@ final class TransferRoutes {
                 volume + "/import",
                 (r, p) ->
                         ops.imports.begin(
-                                p.get("volume"), r.body(SnapshotSchemas.BeginImport.class)));
+                                p.get("volume"), r.body(Schemas.BeginImport.class)));
         routes.addData(
                 "PUT", volume + "/import/data", (r, p) -> write(ops.imports, p.get("volume"), r));
         routes.addData(
@@ -77,7 +77,7 @@ final class TransferRoutes {
                 volume + "/import/finish",
                 (r, p) ->
                         ops.imports.finish(
-                                p.get("volume"), r.body(SnapshotSchemas.FinishImport.class)));
+                                p.get("volume"), r.body(Schemas.FinishImport.class)));
         routes.delete(volume + "/import", (r, p) -> ops.imports.cancel(p.get("volume")));
     }
 

@@ -1,6 +1,6 @@
 package io.ashlar.http.routes;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.control.Operations;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.ClientInput;
@@ -12,14 +12,14 @@ final class VolumeRoutes {
     static void add(Routes routes, Operations ops) {
         String one = "/v1/volumes/{volume}";
         routes.numbered(
-                "/v1/volumes", r -> ops.volumes.list(r.query("label")), VolumeSchemas.Volume::id);
+                "/v1/volumes", r -> ops.volumes.list(r.query("label")), Schemas.Volume::id);
         routes.raw(
                 "POST",
                 "/v1/volumes",
                 (r, p) ->
                         ApiResponse.of(
                                 ops.volumes.createOrFind(
-                                        r.body(VolumeSchemas.CreateVolume.class))));
+                                        r.body(Schemas.CreateVolume.class))));
         routes.get(one, (r, p) -> ops.volumes.show(p.get("volume")));
         routes.add(
                 "PATCH",
@@ -27,7 +27,7 @@ final class VolumeRoutes {
                 (r, p) ->
                         ops.resizes.resize(
                                 p.get("volume"),
-                                r.body(VolumeSchemas.ResizeVolume.class),
+                                r.body(Schemas.ResizeVolume.class),
                                 ClientInput::isCurrentClosed));
         routes.delete(
                 one,
@@ -46,43 +46,43 @@ final class VolumeRoutes {
                 one + "/name",
                 (r, p) ->
                         ops.volumes.rename(
-                                p.get("volume"), r.body(VolumeSchemas.RenameVolume.class)));
+                                p.get("volume"), r.body(Schemas.RenameVolume.class)));
         routes.add(
                 "PATCH",
                 one + "/labels",
                 (r, p) ->
                         ops.volumes.label(
-                                p.get("volume"), r.body(VolumeSchemas.LabelVolume.class)));
+                                p.get("volume"), r.body(Schemas.LabelVolume.class)));
         routes.add(
                 "PUT",
                 one + "/settings",
                 (r, p) ->
                         ops.durability.set(
-                                p.get("volume"), r.body(VolumeSchemas.VolumeSettings.class)));
+                                p.get("volume"), r.body(Schemas.VolumeSettings.class)));
         routes.add(
                 "PUT",
                 one + "/qos",
-                (r, p) -> ops.qos.limitVolume(p.get("volume"), r.body(VolumeSchemas.Qos.class)));
+                (r, p) -> ops.qos.limitVolume(p.get("volume"), r.body(Schemas.Qos.class)));
         routes.delete(one + "/qos", (r, p) -> ops.qos.freeVolume(p.get("volume")));
         routes.add(
                 "POST",
                 one + "/move",
-                (r, p) -> ops.owners.move(p.get("volume"), r.body(VolumeSchemas.MoveVolume.class)));
+                (r, p) -> ops.owners.move(p.get("volume"), r.body(Schemas.MoveVolume.class)));
         routes.get(one + "/fence-proof", (r, p) -> ops.owners.proof(p.get("volume")));
         routes.get(
                 "/v1/local/volumes/{id}/fence-proof", (r, p) -> ops.owners.localProof(p.get("id")));
 
-        routes.numbered("/v1/trash", r -> ops.trash.list(), VolumeSchemas.TrashedVolume::id);
+        routes.numbered("/v1/trash", r -> ops.trash.list(), Schemas.TrashedVolume::id);
         routes.numbered(
                 "/v1/deleted-volumes",
                 r -> ops.trash.listDeleted(),
-                VolumeSchemas.DeletedVolume::id);
+                Schemas.DeletedVolume::id);
         routes.add(
                 "POST",
                 "/v1/trash/{volume}/restore",
                 (r, p) ->
                         ops.trash.restore(
-                                p.get("volume"), r.body(VolumeSchemas.RestoreVolume.class)));
+                                p.get("volume"), r.body(Schemas.RestoreVolume.class)));
         routes.delete("/v1/trash/{volume}", (r, p) -> ops.trash.purge(p.get("volume")));
     }
 }

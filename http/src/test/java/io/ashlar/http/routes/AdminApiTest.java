@@ -2,9 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
@@ -66,22 +64,22 @@ class AdminApiTest extends ApiFixture {
         metadata.lag(
                 new Command.RegisterNode(Fixtures.node(4, 104)),
                 new Command.SetAdminState(new NodeId(4), NodeRecord.AdminState.CORDONED, stamp));
-        assertThat(get("/v1/status", ClusterSchemas.Status.class).nodes()).hasSize(4);
+        assertThat(get("/v1/status", Schemas.Status.class).nodes()).hasSize(4);
         metadata.lag(new Command.RemoveNode(new NodeId(4)));
-        assertThat(get("/v1/nodes", NodeSchemas.Node[].class)).hasSize(3);
+        assertThat(get("/v1/nodes", Schemas.Node[].class)).hasSize(3);
         var place = Planner.place(1, 3, metadata.state().nodes().values());
         metadata.lag(new Command.CreatePool("fast", 3, 2, place));
-        assertThat(get("/v1/placement-groups", NodeSchemas.Group[].class)).hasSize(65);
+        assertThat(get("/v1/placement-groups", Schemas.Group[].class)).hasSize(65);
     }
 
     /** Node 2 answers as an earlier release does, without links. */
     @Test
     void aNodeShowsWhatCarriesItsLinks() {
-        assertThat(get("/v1/nodes/1", NodeSchemas.Node.class).links())
+        assertThat(get("/v1/nodes/1", Schemas.Node.class).links())
                 .containsExactly(
-                        new NodeSchemas.DataLink(2, "ucx", "shm", null, 0, 1, 2),
-                        new NodeSchemas.DataLink(3, "tcp", null, "refused", 1, 3, 4));
-        assertThat(get("/v1/nodes/2", NodeSchemas.Node.class).links()).isNull();
+                        new Schemas.DataLink(2, "ucx", "shm", null, 0, 1, 2),
+                        new Schemas.DataLink(3, "tcp", null, "refused", 1, 3, 4));
+        assertThat(get("/v1/nodes/2", Schemas.Node.class).links()).isNull();
     }
 
     /** Protects operators from a network that is broken in one place, which no node can tell. */
@@ -91,27 +89,27 @@ class AdminApiTest extends ApiFixture {
         NodeId three = new NodeId(3);
         down.add(3); // it does not answer this node, and others say that it lives
         links = new Links(List.of(new Links.Link(one, three)), List.of());
-        ClusterSchemas.Status status = get("/v1/status", ClusterSchemas.Status.class);
-        assertThat(status.lostLinks()).containsExactly(new NodeSchemas.LostLink(1, 3));
-        assertThat(status.nodes()).allMatch(NodeSchemas.Node::up);
-        assertThat(status.health()).isEqualTo(ClusterSchemas.Health.HEALTHY);
+        Schemas.Status status = get("/v1/status", Schemas.Status.class);
+        assertThat(status.lostLinks()).containsExactly(new Schemas.LostLink(1, 3));
+        assertThat(status.nodes()).allMatch(Schemas.Node::up);
+        assertThat(status.health()).isEqualTo(Schemas.Health.HEALTHY);
         assertThat(status.warnings())
                 .singleElement()
                 .asString()
                 .startsWith("node 3 receives nothing from node 1, although other nodes reach both");
         links = Links.INTACT;
-        assertThat(get("/v1/status", ClusterSchemas.Status.class).lostLinks()).isNull();
+        assertThat(get("/v1/status", Schemas.Status.class).lostLinks()).isNull();
     }
 
     /** Whoever sees three voters may stop one of them, so the third must be able to vote. */
     @Test
     void aNewVoterIsShownOnlyWhenItCanVote() {
         nodeTwoReports = "{\"canVote\": false}";
-        assertThat(get("/v1/status", ClusterSchemas.Status.class).nodes())
+        assertThat(get("/v1/status", Schemas.Status.class).nodes())
                 .extracting(node -> node.voter())
                 .containsExactly(true, false, true);
         nodeTwoReports = "{\"canVote\": true}";
-        assertThat(get("/v1/status", ClusterSchemas.Status.class).nodes())
+        assertThat(get("/v1/status", Schemas.Status.class).nodes())
                 .allMatch(node -> node.voter());
     }
 
@@ -120,8 +118,8 @@ class AdminApiTest extends ApiFixture {
     void statusNamesStalledNodes() {
         for (int node : List.of(1, 2)) {
             stalled.put(node, List.of("data loop 0"));
-            ClusterSchemas.Status status = get("/v1/status", ClusterSchemas.Status.class);
-            assertThat(status.health()).isNotEqualTo(ClusterSchemas.Health.HEALTHY);
+            Schemas.Status status = get("/v1/status", Schemas.Status.class);
+            assertThat(status.health()).isNotEqualTo(Schemas.Health.HEALTHY);
             assertThat(status.nodes().get(node - 1).inTouch()).isFalse();
             assertThat(status.warnings())
                     .singleElement()
@@ -129,8 +127,8 @@ class AdminApiTest extends ApiFixture {
                     .startsWith("node " + node + " is stalled (data loop 0)");
             stalled.clear();
         }
-        assertThat(get("/v1/status", ClusterSchemas.Status.class).health())
-                .isEqualTo(ClusterSchemas.Health.HEALTHY);
+        assertThat(get("/v1/status", Schemas.Status.class).health())
+                .isEqualTo(Schemas.Health.HEALTHY);
     }
 
     /** Protects callers from taking a change of unknown outcome for one that was refused. */
@@ -140,7 +138,7 @@ class AdminApiTest extends ApiFixture {
         assertThat(failure(send("GET", "/v1/volumes", ""), 503).code()).isEqualTo("out_of_touch");
         assertThat(failure(send("DELETE", "/v1/hosts/x", ""), 503).code())
                 .isEqualTo("unknown_outcome");
-        assertThat(get("/v1/status", ClusterSchemas.Status.class).inTouch()).isFalse();
+        assertThat(get("/v1/status", Schemas.Status.class).inTouch()).isFalse();
     }
 
     /** Protects callers who are lost. */
@@ -194,9 +192,9 @@ class AdminApiTest extends ApiFixture {
         MOVES.result = new MoveResult(MoveResult.Code.MOVED, 2, "");
         send("POST", "/v1/volumes/mover/move", "{\"node\": 2}", "");
         failure(send("DELETE", "/v1/hosts/nobody", ""), 404);
-        ClusterSchemas.Audit[] audit = get("/v1/audit", ClusterSchemas.Audit[].class);
+        Schemas.Audit[] audit = get("/v1/audit", Schemas.Audit[].class);
         assertThat(audit)
-                .extracting(ClusterSchemas.Audit::action)
+                .extracting(Schemas.Audit::action)
                 .containsExactly(
                         "POST /v1/hosts",
                         "PUT /v1/hosts/iqn.x:h/chap",
@@ -216,7 +214,7 @@ class AdminApiTest extends ApiFixture {
         var before = metadata.state();
         assertThat(query("DELETE", "/v1/volumes/db", "dryRun=true", "").status()).isEqualTo(204);
         ApiResponse grown = query("PATCH", "/v1/volumes/db", "dryRun=true", "{\"size\": \"2GiB\"}");
-        assertThat(Json.MAPPER.readValue(grown.body(), VolumeSchemas.Volume.class).bytes())
+        assertThat(Json.MAPPER.readValue(grown.body(), Schemas.Volume.class).bytes())
                 .isEqualTo(2L << 30);
         failure(query("DELETE", "/v1/volumes/none", "dryRun=true", ""), 404);
         failure(query("PATCH", "/v1/volumes/db", "dryRun=true", "{\"size\": \"1MiB\"}"), 400);
@@ -239,7 +237,7 @@ class AdminApiTest extends ApiFixture {
                         .isEqualTo(send("GET", path, "").status());
                 continue;
             }
-            ClusterSchemas.Failure failure =
+            Schemas.Failure failure =
                     failure(query(words[0], path, "dryrun=true", "{}"), 400);
             assertThat(failure.message()).as(route).contains("'dryrun'");
         }
@@ -281,7 +279,7 @@ class AdminApiTest extends ApiFixture {
                 "[]                                | is not what            | JSON"
             })
     void aWrongBodyIsToldWithoutNamesOfClasses(String body, String message, String remedy) {
-        ClusterSchemas.Failure failure = failure(send("POST", "/v1/volumes", body), 400);
+        Schemas.Failure failure = failure(send("POST", "/v1/volumes", body), 400);
         assertThat(failure.message())
                 .contains(message)
                 .doesNotContainPattern("java|ashlar|Exception|Schemas");
@@ -303,7 +301,7 @@ class AdminApiTest extends ApiFixture {
                 query.put(each.split("=")[0], each.split("=")[1]);
             }
             ApiResponse part = api.handle(new ApiRequest("GET", "/v1/volumes", query, new byte[0]));
-            for (var volume : Json.MAPPER.readValue(part.body(), VolumeSchemas.Volume[].class)) {
+            for (var volume : Json.MAPPER.readValue(part.body(), Schemas.Volume[].class)) {
                 seen.add(volume.name());
             }
             send("DELETE", "/v1/volumes/" + seen.getLast(), ""); // where the next part begins
@@ -314,7 +312,7 @@ class AdminApiTest extends ApiFixture {
                             : link.replaceAll("</v1/volumes\\?(.*)>; rel=\"next\"", "$1");
         }
         assertThat(seen).hasSize(12).doesNotHaveDuplicates();
-        assertThat(get("/v1/volumes", VolumeSchemas.Volume[].class)).hasSize(9);
+        assertThat(get("/v1/volumes", Schemas.Volume[].class)).hasSize(9);
         assertThat(query("GET", "/v1/hosts", "limit=5", "").headers().get("Link"))
                 .isEqualTo("</v1/hosts?after=iqn.x%3Ah2&limit=5>; rel=\"next\"");
         failure(query("GET", "/v1/volumes", "limit=0", ""), 400);

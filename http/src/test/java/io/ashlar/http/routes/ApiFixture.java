@@ -2,10 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HealthSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.Build;
 import io.ashlar.common.ChunkId;
@@ -101,7 +98,7 @@ public class ApiFixture {
 
     final Map<Integer, List<String>> stalled = new HashMap<>();
     Links links = Links.INTACT;
-    Supplier<List<HealthSchemas.Condition>> localConditions = List::of;
+    Supplier<List<Schemas.Condition>> localConditions = List::of;
     Diagnostics diagnostics =
             new Diagnostics(Path.of("absent.yaml"), Path.of("absent.log"), WallClock.system());
 
@@ -224,7 +221,7 @@ public class ApiFixture {
 
     public final class FakeLocal implements LocalNode {
         @Override
-        public List<HealthSchemas.Condition> conditions() {
+        public List<Schemas.Condition> conditions() {
             return localConditions.get();
         }
 
@@ -427,7 +424,7 @@ public class ApiFixture {
         }
 
         @Override
-        public Optional<ClusterSchemas.Copying> copying() {
+        public Optional<Schemas.Copying> copying() {
             return Optional.empty();
         }
 
@@ -439,7 +436,7 @@ public class ApiFixture {
 
     final class FakePeers implements NodeClient {
         @Override
-        public Map<NodeId, NodeSchemas.Local> ask(Collection<NodeRecord> nodes) {
+        public Map<NodeId, Schemas.Local> ask(Collection<NodeRecord> nodes) {
             return answers(nodes);
         }
 
@@ -458,13 +455,13 @@ public class ApiFixture {
         }
     }
 
-    Map<NodeId, NodeSchemas.Local> answers(Collection<NodeRecord> nodes) {
-        Map<NodeId, NodeSchemas.Local> answers = new TreeMap<>();
+    Map<NodeId, Schemas.Local> answers(Collection<NodeRecord> nodes) {
+        Map<NodeId, Schemas.Local> answers = new TreeMap<>();
         for (NodeRecord node : nodes) {
             if (!down.contains(node.id().value())) {
                 answers.put(
                         node.id(),
-                        new NodeSchemas.Local(
+                        new Schemas.Local(
                                 Fixtures.CLUSTER,
                                 node.id().value(),
                                 Long.toHexString(node.incarnation()),
@@ -474,7 +471,7 @@ public class ApiFixture {
                                 1,
                                 List.of(),
                                 null,
-                                new NodeSchemas.NodeKeys(
+                                new Schemas.NodeKeys(
                                         otherKeys
                                                 .getOrDefault(node.id().value(), KEYS.keys().ids())
                                                 .stream()
@@ -494,10 +491,10 @@ public class ApiFixture {
         return answers;
     }
 
-    private NodeSchemas.Local withReports(NodeSchemas.Local answer) {
+    private Schemas.Local withReports(Schemas.Local answer) {
         ObjectNode json = Json.MAPPER.valueToTree(answer);
         json.setAll((ObjectNode) Json.MAPPER.readTree(nodeTwoReports));
-        return Json.MAPPER.treeToValue(json, NodeSchemas.Local.class);
+        return Json.MAPPER.treeToValue(json, Schemas.Local.class);
     }
 
     /** Has the nodes register with this build. */
@@ -530,21 +527,21 @@ public class ApiFixture {
         return Json.MAPPER.readValue(response.body(), type);
     }
 
-    public ClusterSchemas.Failure failure(ApiResponse response, int status) {
+    public Schemas.Failure failure(ApiResponse response, int status) {
         assertThat(response.status()).isEqualTo(status);
-        ClusterSchemas.Failure failure =
-                Json.MAPPER.readValue(response.body(), ClusterSchemas.Failure.class);
+        Schemas.Failure failure =
+                Json.MAPPER.readValue(response.body(), Schemas.Failure.class);
         assertThat(failure.message()).isNotBlank();
         assertThat(failure.remedy()).isNotBlank();
         return failure;
     }
 
-    public VolumeSchemas.Volume create(String body) {
+    public Schemas.Volume create(String body) {
         ApiResponse response = send("POST", "/v1/volumes", body);
         assertThat(response.status())
                 .as(new String(response.body(), StandardCharsets.UTF_8))
                 .isEqualTo(201);
-        return Json.MAPPER.readValue(response.body(), VolumeSchemas.Volume.class);
+        return Json.MAPPER.readValue(response.body(), Schemas.Volume.class);
     }
 
     public ApiResponse query(String method, String path, String query, String body) {

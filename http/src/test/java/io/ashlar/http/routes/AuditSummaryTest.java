@@ -2,8 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.http.contract.Contract;
 import java.util.List;
 import java.util.Locale;
@@ -14,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class AuditSummaryTest extends ApiFixture {
     private List<String> summaries() {
-        return Stream.of(get("/v1/audit", ClusterSchemas.Audit[].class))
-                .map(ClusterSchemas.Audit::summary)
+        return Stream.of(get("/v1/audit", Schemas.Audit[].class))
+                .map(Schemas.Audit::summary)
                 .toList();
     }
 
@@ -40,7 +39,7 @@ class AuditSummaryTest extends ApiFixture {
     @Test
     void namesWhatARequestSelectedById() {
         create("{\"name\": \"db\", \"size\": \"1GiB\"}");
-        VolumeSchemas.Volume volume = get("/v1/volumes/db", VolumeSchemas.Volume.class);
+        Schemas.Volume volume = get("/v1/volumes/db", Schemas.Volume.class);
         String path = "/v1/volumes/id:" + volume.identity();
         send("PATCH", path + "/labels", "{\"labels\": {\"a\": \"1\"}}");
         send("DELETE", path, "");
@@ -51,8 +50,8 @@ class AuditSummaryTest extends ApiFixture {
                         "labelled volume db (labels: a=1)",
                         "deleted volume db",
                         "purged volume db from the trash");
-        assertThat(get("/v1/audit", ClusterSchemas.Audit[].class))
-                .extracting(ClusterSchemas.Audit::detail)
+        assertThat(get("/v1/audit", Schemas.Audit[].class))
+                .extracting(Schemas.Audit::detail)
                 .endsWith("{\"labels\":{\"a\":\"1\"}}", null, null);
     }
 

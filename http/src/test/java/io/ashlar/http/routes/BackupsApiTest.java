@@ -2,8 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.BackupSchemas;
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.control.backups.Repositories;
 import io.ashlar.http.contract.ApiRequest;
@@ -60,16 +59,16 @@ class BackupsApiTest extends ApiFixture {
         ClusterKeys oldest = KEYS.keys().only(List.of(KEYS.keys().ids().getFirst()));
         BackupRepository old = new Repositories(KEYS::keys).access(added).seal("nas", oldest);
         metadata.apply(new Command.SetBackupRepository(old, Optional.of(added.secrets())));
-        assertThat(get("/v1/keys", ClusterSchemas.Key[].class))
-                .extracting(ClusterSchemas.Key::repositories)
+        assertThat(get("/v1/keys", Schemas.Key[].class))
+                .extracting(Schemas.Key::repositories)
                 .containsExactly(1, 0);
 
         assertThat(send("POST", "/v1/keys/rotate", "").status()).isEqualTo(200);
 
-        assertThat(get("/v1/keys", ClusterSchemas.Key[].class))
-                .extracting(ClusterSchemas.Key::repositories)
+        assertThat(get("/v1/keys", Schemas.Key[].class))
+                .extracting(Schemas.Key::repositories)
                 .containsExactly(0, 1);
-        assertThat(get("/v1/backup-repositories/nas/backups", BackupSchemas.VolumeBackup[].class))
+        assertThat(get("/v1/backup-repositories/nas/backups", Schemas.VolumeBackup[].class))
                 .isEmpty();
     }
 
@@ -82,7 +81,7 @@ class BackupsApiTest extends ApiFixture {
         put(POLICY, "{'repository': 'nas', 'volumes': ['db'], 'keepMonthly': 84}");
         put(POLICY, "{'everySeconds': 3600}");
 
-        var policy = get(POLICY, BackupSchemas.BackupPolicy.class);
+        var policy = get(POLICY, Schemas.BackupPolicy.class);
         assertThat(List.of(policy.keepMonthly(), policy.everySeconds(), policy.volumes()))
                 .containsExactly(84, 3600L, List.of("db"));
         for (String wrong :

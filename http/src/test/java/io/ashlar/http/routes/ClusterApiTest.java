@@ -2,9 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.http.contract.ApiResponse;
@@ -17,49 +15,49 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes, pools, jobs, settings and capacity. */
 class ClusterApiTest extends ApiFixture {
-    private ClusterSchemas.Job job(ApiResponse response, int status) {
+    private Schemas.Job job(ApiResponse response, int status) {
         assertThat(response.status())
                 .as(new String(response.body(), StandardCharsets.UTF_8))
                 .isEqualTo(status);
-        return Json.MAPPER.readValue(response.body(), ClusterSchemas.Job.class);
+        return Json.MAPPER.readValue(response.body(), Schemas.Job.class);
     }
 
     /** Protects operators from a scrub of which nobody knows whether it goes on. */
     @Test
     void aScrubIsAJobOfAllGroups() {
-        ClusterSchemas.Job job =
+        Schemas.Job job =
                 job(send("POST", "/v1/jobs", "{\"kind\": \"scrub\", \"deep\": true}"), 201);
         assertThat(job.kind()).isEqualTo("SCRUB");
         assertThat(job.deep()).isTrue();
         assertThat(job.total()).isEqualTo(64);
         assertThat(job.startedBy()).isEqualTo("operator at node 1");
         failure(send("POST", "/v1/jobs", "{\"kind\": \"SCRUB\", \"volume\": \"nosuch\"}"), 404);
-        ClusterSchemas.ScrubState state = get("/v1/scrub", ClusterSchemas.ScrubState.class);
+        Schemas.ScrubState state = get("/v1/scrub", Schemas.ScrubState.class);
         assertThat(state.running()).isTrue();
         assertThat(state.groups()).isEqualTo(64);
         for (int i = 0; i < 3; i++) {
             metadata.apply(new Command.FinishGroup(job.id(), new PgId(1, i)));
         }
-        assertThat(get("/v1/jobs/" + job.id(), ClusterSchemas.Job.class).done()).isEqualTo(3);
+        assertThat(get("/v1/jobs/" + job.id(), Schemas.Job.class).done()).isEqualTo(3);
     }
 
     /** Protects whoever waits for a drain: it can be seen, held, and called off. */
     @Test
     void jobsArePausedResumedAndCancelled() {
-        ClusterSchemas.Job job =
+        Schemas.Job job =
                 job(send("POST", "/v1/jobs", "{\"kind\": \"DRAIN\", \"node\": 2}"), 201);
         String path = "/v1/jobs/" + job.id();
         assertThat(job.node()).isEqualTo(2);
-        assertThat(get("/v1/nodes/2", NodeSchemas.Node.class).adminState()).isEqualTo("DRAINING");
+        assertThat(get("/v1/nodes/2", Schemas.Node.class).adminState()).isEqualTo("DRAINING");
         assertThat(job(send("POST", path + "/pause", ""), 200).state()).isEqualTo("PAUSED");
         assertThat(job(send("POST", path + "/resume", ""), 200).state()).isEqualTo("RUNNING");
-        ClusterSchemas.Job cancelled = job(send("POST", path + "/cancel", ""), 200);
+        Schemas.Job cancelled = job(send("POST", path + "/cancel", ""), 200);
         assertThat(cancelled.state()).isEqualTo("CANCELLED");
         assertThat(cancelled.endedBy()).isEqualTo("operator at node 1");
-        assertThat(get("/v1/nodes/2", NodeSchemas.Node.class).adminState()).isEqualTo("ACTIVE");
+        assertThat(get("/v1/nodes/2", Schemas.Node.class).adminState()).isEqualTo("ACTIVE");
         assertThat(failure(send("POST", path + "/pause", ""), 409).remedy())
                 .contains("start another");
-        assertThat(get("/v1/jobs", ClusterSchemas.Job[].class)).hasSize(1);
+        assertThat(get("/v1/jobs", Schemas.Job[].class)).hasSize(1);
         failure(send("GET", "/v1/jobs/77", ""), 404);
         failure(send("GET", "/v1/jobs/x", ""), 404);
         failure(send("POST", "/v1/jobs", "{\"kind\": \"DANCE\"}"), 400);
@@ -82,16 +80,16 @@ class ClusterApiTest extends ApiFixture {
      */
     @Test
     void settingsChangeOneByOne() {
-        ClusterSchemas.Settings before = get("/v1/settings", ClusterSchemas.Settings.class);
+        Schemas.Settings before = get("/v1/settings", Schemas.Settings.class);
         assertThat(before.awaySeconds()).isEqualTo(600);
         ApiResponse response = send("PATCH", "/v1/settings", "{\"awaySeconds\": 120}");
-        ClusterSchemas.Settings after =
-                Json.MAPPER.readValue(response.body(), ClusterSchemas.Settings.class);
+        Schemas.Settings after =
+                Json.MAPPER.readValue(response.body(), Schemas.Settings.class);
         assertThat(after.awaySeconds()).isEqualTo(120);
         assertThat(after.movesPerNode()).isEqualTo(before.movesPerNode());
         assertThat(after.explicitAlua()).as("hosts move nothing by default").isFalse();
         response = send("PATCH", "/v1/settings", "{\"explicitAlua\": true}");
-        after = Json.MAPPER.readValue(response.body(), ClusterSchemas.Settings.class);
+        after = Json.MAPPER.readValue(response.body(), Schemas.Settings.class);
         assertThat(after.explicitAlua()).isTrue();
         assertThat(after.awaySeconds()).isEqualTo(120);
         assertThat(failure(send("PATCH", "/v1/settings", "{\"awaySeconds\": 0}"), 400).remedy())
@@ -104,17 +102,17 @@ class ClusterApiTest extends ApiFixture {
     /** Protects what people look at first: health follows from who is up. */
     @Test
     void statusTellsHealthAndItsReasons() {
-        ClusterSchemas.Status status = get("/v1/status", ClusterSchemas.Status.class);
-        assertThat(status.health()).isEqualTo(ClusterSchemas.Health.HEALTHY);
+        Schemas.Status status = get("/v1/status", Schemas.Status.class);
+        assertThat(status.health()).isEqualTo(Schemas.Health.HEALTHY);
         assertThat(status.cluster()).isEqualTo(Fixtures.CLUSTER);
         assertThat(status.leader()).isEqualTo(1);
         assertThat(status.placementGroups().healthy()).isEqualTo(64);
 
         down.add(2);
-        status = get("/v1/status", ClusterSchemas.Status.class);
-        assertThat(status.health()).isEqualTo(ClusterSchemas.Health.UNAVAILABLE);
+        status = get("/v1/status", Schemas.Status.class);
+        assertThat(status.health()).isEqualTo(Schemas.Health.UNAVAILABLE);
         assertThat(status.nodes().get(1).up()).isFalse();
-        ClusterSchemas.Groups groups = status.placementGroups();
+        Schemas.Groups groups = status.placementGroups();
         assertThat(groups.reasons())
                 .containsOnlyKeys("primary node 2 is down", "2 of 3 replicas in sync");
         assertThat(groups.degraded() + groups.unavailable()).isEqualTo(64);
@@ -125,8 +123,8 @@ class ClusterApiTest extends ApiFixture {
     @Test
     void aMemberOfAnOldIncarnationIsNotInSync() {
         metadata.apply(new io.ashlar.metadata.command.Command.RegisterNode(Fixtures.node(3, 999)));
-        ClusterSchemas.Status status = get("/v1/status", ClusterSchemas.Status.class);
-        assertThat(status.nodes()).allMatch(NodeSchemas.Node::up);
+        Schemas.Status status = get("/v1/status", Schemas.Status.class);
+        assertThat(status.nodes()).allMatch(Schemas.Node::up);
         assertThat(status.placementGroups().healthy()).isZero();
     }
 
@@ -135,13 +133,13 @@ class ClusterApiTest extends ApiFixture {
     void createsListsAndShowsPools() {
         ApiResponse made = send("POST", "/v1/pools", "{\"name\": \"two\", \"replicas\": 2}");
         assertThat(made.status()).isEqualTo(201);
-        VolumeSchemas.Pool pool = get("/v1/pools/two", VolumeSchemas.Pool.class);
-        assertThat(Json.MAPPER.readValue(made.body(), VolumeSchemas.Pool.class)).isEqualTo(pool);
+        Schemas.Pool pool = get("/v1/pools/two", Schemas.Pool.class);
+        assertThat(Json.MAPPER.readValue(made.body(), Schemas.Pool.class)).isEqualTo(pool);
         assertThat(pool.placementGroups()).isEqualTo(64);
         assertThat(pool.replicas()).isEqualTo(2);
         assertThat(pool.inSyncMin()).isEqualTo(1);
         assertThat(pool.compression()).isEqualTo("none");
-        assertThat(get("/v1/pools", VolumeSchemas.Pool[].class)).hasSize(2);
+        assertThat(get("/v1/pools", Schemas.Pool[].class)).hasSize(2);
         failure(send("POST", "/v1/pools", "{\"name\": \"two\"}"), 409);
         failure(send("POST", "/v1/pools", "{}"), 400);
         for (String wrong :
@@ -163,12 +161,12 @@ class ClusterApiTest extends ApiFixture {
     void poolsCompressWhenTheyAreTold() {
         String path = "/v1/pools/small";
         send("POST", "/v1/pools", "{\"name\": \"small\", \"compression\": \"lz4\"}");
-        assertThat(get(path, VolumeSchemas.Pool.class).compression()).isEqualTo("lz4");
+        assertThat(get(path, Schemas.Pool.class).compression()).isEqualTo("lz4");
         ApiResponse set = send("PUT", path + "/settings", "{\"compression\": \"none\"}");
         assertThat(set.status()).isEqualTo(200);
-        assertThat(Json.MAPPER.readValue(set.body(), VolumeSchemas.Pool.class))
-                .isEqualTo(get(path, VolumeSchemas.Pool.class));
-        assertThat(get(path, VolumeSchemas.Pool.class).compression()).isEqualTo("none");
+        assertThat(Json.MAPPER.readValue(set.body(), Schemas.Pool.class))
+                .isEqualTo(get(path, Schemas.Pool.class));
+        assertThat(get(path, Schemas.Pool.class).compression()).isEqualTo("none");
         failure(send("PUT", path + "/settings", "{}"), 400);
         failure(send("PUT", path + "/settings", "{\"compression\": \"zip\"}"), 400);
         failure(send("PUT", "/v1/pools/no/settings", "{\"compression\": \"lz4\"}"), 404);
@@ -178,7 +176,7 @@ class ClusterApiTest extends ApiFixture {
     void poolsAreSplitAndGetOtherReplicasOrStayAsTheyAre() {
         String path = "/v1/pools/p";
         send("POST", "/v1/pools", "{\"name\": \"p\", \"replicas\": 1, \"placementGroups\": 2}");
-        VolumeSchemas.Pool before = get(path, VolumeSchemas.Pool.class);
+        Schemas.Pool before = get(path, Schemas.Pool.class);
         for (String wrong :
                 List.of(
                         "\"placementGroups\": 1",
@@ -187,10 +185,10 @@ class ClusterApiTest extends ApiFixture {
                         "\"placementGroups\": 8, \"inSyncMin\": 2",
                         "\"replicas\": 4")) {
             failure(send("PUT", path + "/settings", "{" + wrong + "}"), 400);
-            assertThat(get(path, VolumeSchemas.Pool.class)).as(wrong).isEqualTo(before);
+            assertThat(get(path, Schemas.Pool.class)).as(wrong).isEqualTo(before);
         }
         send("PUT", path + "/settings", "{\"placementGroups\": 8, \"replicas\": 3}");
-        VolumeSchemas.Pool after = get(path, VolumeSchemas.Pool.class);
+        Schemas.Pool after = get(path, Schemas.Pool.class);
         assertThat(after.placementGroups()).isEqualTo(8);
         assertThat(after.replicas()).isEqualTo(3);
         assertThat(after.inSyncMin()).isEqualTo(1);
@@ -203,7 +201,7 @@ class ClusterApiTest extends ApiFixture {
     @Test
     void drainsSayWhatStandsInTheirWayAndOnlyEmptyStoppedNodesAreRemoved() {
         ApiResponse drained = send("PUT", "/v1/nodes/2/state", "{\"state\": \"DRAINING\"}");
-        NodeSchemas.Node node = Json.MAPPER.readValue(drained.body(), NodeSchemas.Node.class);
+        Schemas.Node node = Json.MAPPER.readValue(drained.body(), Schemas.Node.class);
         assertThat(node.adminState()).isEqualTo("DRAINING");
         assertThat(node.planned()).isEqualTo(64);
         assertThat(node.obstacle()).contains("only 2 failure domains").contains("uncordon");
@@ -236,13 +234,13 @@ class ClusterApiTest extends ApiFixture {
                         "PUT",
                         "/v1/nodes/2/settings",
                         "{\"weight\": 77, \"failureDomain\": \"row-b\"}");
-        NodeSchemas.Node node = Json.MAPPER.readValue(set.body(), NodeSchemas.Node.class);
+        Schemas.Node node = Json.MAPPER.readValue(set.body(), Schemas.Node.class);
         assertThat(node.weight()).isEqualTo(77);
         assertThat(node.failureDomain()).isEqualTo("row-b");
         assertThat(node.voter()).isTrue();
         failure(send("PUT", "/v1/nodes/2/settings", "{}"), 400);
         ApiResponse replaced = send("POST", "/v1/nodes/2/replace", "{\"by\": 3}");
-        assertThat(Json.MAPPER.readValue(replaced.body(), NodeSchemas.Node.class).heir())
+        assertThat(Json.MAPPER.readValue(replaced.body(), Schemas.Node.class).heir())
                 .isEqualTo(3);
         failure(send("POST", "/v1/nodes/2/replace", "{}"), 400);
         failure(send("POST", "/v1/nodes/2/replace", "{\"by\": 9}"), 404);
@@ -271,7 +269,7 @@ class ClusterApiTest extends ApiFixture {
         create("{\"name\": \"a\", \"size\": \"1GiB\"}");
         create("{\"name\": \"b\", \"size\": \"1GiB\"}");
         send("DELETE", "/v1/volumes/b", "");
-        ClusterSchemas.Capacity capacity = get("/v1/capacity", ClusterSchemas.Capacity.class);
+        Schemas.Capacity capacity = get("/v1/capacity", Schemas.Capacity.class);
         assertThat(capacity.promisedBytes()).isEqualTo(6L << 30);
         assertThat(capacity.pools().getFirst().trashBytes()).isEqualTo(3L << 30);
         assertThat(capacity.failureDomains()).hasSize(3);
@@ -281,8 +279,8 @@ class ClusterApiTest extends ApiFixture {
         assertThat(capacity.filling().bytesPerDay()).isNull();
         assertThat(capacity.loss()).isNull();
         ApiResponse response = query("GET", "/v1/capacity", "lose=2", "");
-        ClusterSchemas.Loss loss =
-                Json.MAPPER.readValue(response.body(), ClusterSchemas.Capacity.class).loss();
+        Schemas.Loss loss =
+                Json.MAPPER.readValue(response.body(), Schemas.Capacity.class).loss();
         assertThat(loss.unavailableGroups()).isZero();
         assertThat(loss.problems().getFirst()).contains("3 replicas, and 2 failure domains");
         failure(query("GET", "/v1/capacity", "lose=9", ""), 404);
@@ -290,15 +288,15 @@ class ClusterApiTest extends ApiFixture {
 
     @Test
     void theNumberOfVotersIsOddAndFitsTheCluster() {
-        assertThat(get("/v1/settings", ClusterSchemas.Settings.class).voters()).isZero();
+        assertThat(get("/v1/settings", Schemas.Settings.class).voters()).isZero();
         for (int refused : new int[] {-1, 2, 5, 9}) {
             failure(send("PATCH", "/v1/settings", "{\"voters\": " + refused + "}"), 400);
         }
         send("PATCH", "/v1/settings", "{\"voters\": 3, \"awaySeconds\": 90}", "a-key");
         send("PATCH", "/v1/settings", "{\"rebalance\": false}");
-        assertThat(get("/v1/settings", ClusterSchemas.Settings.class))
-                .returns(3, ClusterSchemas.Settings::voters)
-                .returns(90L, ClusterSchemas.Settings::awaySeconds);
+        assertThat(get("/v1/settings", Schemas.Settings.class))
+                .returns(3, Schemas.Settings::voters)
+                .returns(90L, Schemas.Settings::awaySeconds);
     }
 
     @Test

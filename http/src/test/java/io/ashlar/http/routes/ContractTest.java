@@ -2,19 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.AccessSchemas;
-import io.ashlar.api.BackupSchemas;
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HealthSchemas;
-import io.ashlar.api.HostSchemas;
-import io.ashlar.api.MirrorSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.ProjectSchemas;
-import io.ashlar.api.RecoverySchemas;
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.StatisticsSchemas;
-import io.ashlar.api.UpgradeSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.http.contract.Contract;
 import io.ashlar.http.contract.Json;
 import io.swagger.v3.parser.OpenAPIV3Parser;
@@ -35,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import tools.jackson.databind.JsonNode;
 
-/** The contract is written by hand, so nothing but these tests keeps it true. */
+/** Compares the contract with the routes, and with the records that are generated from it. */
 class ContractTest {
     private static final String SCHEMAS = "#/components/schemas/";
     private static final List<String> METHODS = List.of("get", "put", "post", "delete", "patch");
@@ -53,21 +41,7 @@ class ContractTest {
         assertThat(result.getOpenAPI().getPaths()).hasSameSizeAs(DOCUMENT.path("paths"));
     }
 
-    private static final List<Class<?>> SCHEMA_RECORDS =
-            List.of(
-                    AccessSchemas.class,
-                    BackupSchemas.class,
-                    ClusterSchemas.class,
-                    HealthSchemas.class,
-                    HostSchemas.class,
-                    MirrorSchemas.class,
-                    NodeSchemas.class,
-                    ProjectSchemas.class,
-                    RecoverySchemas.class,
-                    SnapshotSchemas.class,
-                    StatisticsSchemas.class,
-                    UpgradeSchemas.class,
-                    VolumeSchemas.class);
+
 
     /** Protects callers: each route is in the document, and nothing else is. */
     @Test
@@ -87,14 +61,13 @@ class ContractTest {
     @TestFactory
     Stream<DynamicTest> schemasAreThoseOfTheRecords() {
         List<Class<?>> types =
-                SCHEMA_RECORDS.stream()
-                        .flatMap(holder -> Arrays.stream(holder.getDeclaredClasses()))
+                Arrays.stream(Schemas.class.getDeclaredClasses())
                         .filter(type -> type.isRecord())
                         .toList();
         assertThat(new TreeSet<>(types.stream().map(Class::getSimpleName).toList()))
                 .containsAll(
                         DOCUMENT.path("components").path("schemas").propertyNames().stream()
-                                .filter(name -> !name.matches("Health|Phase"))
+                                .filter(name -> !name.matches("Chap|Health|Phase"))
                                 .toList());
         return types.stream()
                 .map(type -> DynamicTest.dynamicTest(type.getSimpleName(), () -> check(type)));
@@ -175,7 +148,7 @@ class ContractTest {
         if (type == UUID.class) {
             return "uuid";
         }
-        return type == String.class || type == HostSchemas.Chap.class
+        return type == String.class 
                 ? "string"
                 : type.getSimpleName();
     }

@@ -2,8 +2,8 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.HealthSchemas.ClusterEvent;
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas.ClusterEvent;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.checks.HealthCode;
 import io.ashlar.metadata.state.Limits;

@@ -2,9 +2,9 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HealthSchemas.Condition;
-import io.ashlar.api.HealthSchemas.HealthReport;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.api.Schemas.HealthReport;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.HealthMute;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,7 @@ class HealthApiTest extends ApiFixture {
     }
 
     private List<String> warnings() {
-        return get("/v1/status", ClusterSchemas.Status.class).warnings();
+        return get("/v1/status", Schemas.Status.class).warnings();
     }
 
     private String metrics() {
@@ -85,7 +85,7 @@ class HealthApiTest extends ApiFixture {
         create("{\"name\": \"db\", \"size\": \"1GiB\"}");
         send("POST", "/v1/jobs", "{\"kind\": \"SCRUB\"}");
         down.add(3);
-        var groups = get("/v1/status", ClusterSchemas.Status.class).placementGroups();
+        var groups = get("/v1/status", Schemas.Status.class).placementGroups();
         assertThat(metrics().lines())
                 .contains(
                         "ashlar_health_status 2",

@@ -3,9 +3,9 @@ package io.ashlar.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HealthSchemas.Condition;
-import io.ashlar.api.HealthSchemas.HealthReport;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.api.Schemas.HealthReport;
 import io.ashlar.common.Build;
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.DeviceId;
@@ -124,7 +124,7 @@ class HealthCodesTest extends ApiFixture {
         assertThat(report.status()).isEqualTo("WARNING");
         assertThat(find(report, HealthCode.GROUPS_DEGRADED)).isEmpty();
         assertThat(find(report, HealthCode.NODE_DOWN).getFirst().message()).contains("heartbeats");
-        assertThat(get("/v1/status", ClusterSchemas.Status.class).placementGroups().unavailable())
+        assertThat(get("/v1/status", Schemas.Status.class).placementGroups().unavailable())
                 .isZero();
     }
 

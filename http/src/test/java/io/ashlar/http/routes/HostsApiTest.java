@@ -2,9 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HostSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
@@ -30,23 +28,23 @@ class HostsApiTest extends ApiFixture {
     void aHostsSecretsAreSetAndNeverShown() {
         send("POST", "/v1/hosts", "{\"name\": \"iqn.x:h\"}");
         String path = "/v1/hosts/iqn.x:h";
-        assertThat(get(path, HostSchemas.Host.class).chap()).isEqualTo(HostSchemas.Chap.NONE);
+        assertThat(get(path, Schemas.Host.class).chap()).isEqualTo(Schemas.Chap.NONE);
         ApiResponse set = send("PUT", path + "/chap", "{\"secret\": \"tell-nobody-1\"}");
         assertThat(set.status()).isEqualTo(200);
-        assertThat(get(path, HostSchemas.Host.class).chap()).isEqualTo(HostSchemas.Chap.ONE_WAY);
+        assertThat(get(path, Schemas.Host.class).chap()).isEqualTo(Schemas.Chap.ONE_WAY);
         ApiResponse both =
                 send(
                         "PUT",
                         path + "/chap",
                         "{\"secret\": \"tell-nobody-1\", \"mutualSecret\": \"tell-nobody-2\"}");
-        assertThat(get(path, HostSchemas.Host.class).chap()).isEqualTo(HostSchemas.Chap.MUTUAL);
+        assertThat(get(path, Schemas.Host.class).chap()).isEqualTo(Schemas.Chap.MUTUAL);
         for (ApiResponse answer :
                 List.of(set, both, send("GET", path, ""), send("GET", "/v1/hosts", ""))) {
             assertThat(new String(answer.body(), StandardCharsets.UTF_8))
                     .contains("iqn.x:h")
                     .doesNotContain("nobody");
         }
-        assertThat(new HostSchemas.HostChap("tell-nobody-1", null).toString())
+        assertThat(new Schemas.HostChap("tell-nobody-1", null).toString())
                 .doesNotContain("nobody");
         assertThat(failure(send("PUT", path + "/chap", "{\"secret\": \"short\"}"), 400).message())
                 .contains("12 to 128")
@@ -54,7 +52,7 @@ class HostsApiTest extends ApiFixture {
         failure(send("PUT", path + "/chap", "{}"), 400);
         failure(send("PUT", "/v1/hosts/nobody/chap", "{\"secret\": \"tell-nobody-1\"}"), 404);
         assertThat(send("DELETE", path + "/chap", "").status()).isEqualTo(200);
-        assertThat(get(path, HostSchemas.Host.class).chap()).isEqualTo(HostSchemas.Chap.NONE);
+        assertThat(get(path, Schemas.Host.class).chap()).isEqualTo(Schemas.Chap.NONE);
     }
 
     /** Protects mappings: a host is the same by NVMe, under whichever name, letter for letter. */
@@ -64,14 +62,14 @@ class HostsApiTest extends ApiFixture {
         String path = "/v1/hosts/iqn.x:h";
         String nqn = "nqn.2014-08.org.example:uuid:AB";
         assertThat(send("PUT", path + "/nqns/" + nqn, "").status()).isEqualTo(200);
-        assertThat(get(path, HostSchemas.Host.class).nqns()).containsExactly(nqn);
+        assertThat(get(path, Schemas.Host.class).nqns()).containsExactly(nqn);
         failure(send("POST", "/v1/hosts", "{\"name\": \"" + nqn + "\"}"), 409);
         failure(send("PUT", path + "/nqns/iqn.x:other", ""), 400);
         assertThat(send("DELETE", path + "/nqns/" + nqn, "").status()).isEqualTo(200);
-        assertThat(get(path, HostSchemas.Host.class).nqns()).isEmpty();
+        assertThat(get(path, Schemas.Host.class).nqns()).isEmpty();
         assertThat(send("POST", "/v1/hosts", "{\"name\": \"" + nqn + "\"}").status())
                 .isEqualTo(201);
-        assertThat(get("/v1/hosts/" + nqn, HostSchemas.Host.class).name()).isEqualTo(nqn);
+        assertThat(get("/v1/hosts/" + nqn, Schemas.Host.class).name()).isEqualTo(nqn);
     }
 
     /** Protects hosts from each other: what proves the target to one must not let another in. */
@@ -99,7 +97,7 @@ class HostsApiTest extends ApiFixture {
         assertThat(metadata.state().hosts()).containsOnlyKeys(name);
         send("POST", "/v1/host-groups", "{\"name\": \"esx\"}");
         String other = "/v1/hosts/IQN.2026-01.com.example:Host1";
-        assertThat(get(other, HostSchemas.Host.class).name()).isEqualTo(name);
+        assertThat(get(other, Schemas.Host.class).name()).isEqualTo(name);
         assertThat(send("PUT", other + "/volumes/a", "{}").status()).isEqualTo(200);
         assertThat(send("DELETE", other + "/volumes/a", "").status()).isEqualTo(204);
         String member = "/v1/host-groups/esx/hosts/" + name.toUpperCase(java.util.Locale.ROOT);
@@ -140,24 +138,24 @@ class HostsApiTest extends ApiFixture {
                                 new ProcessId(new NodeId(1), 101),
                                 -1),
                         VolumeKey.create(first)));
-        assertThat(get("/v1/volumes/old", VolumeSchemas.Volume.class).encrypted()).isTrue();
+        assertThat(get("/v1/volumes/old", Schemas.Volume.class).encrypted()).isTrue();
         assertThat(create("{\"name\": \"plain\", \"size\": \"1GiB\"}").encrypted()).isNull();
         down.add(3);
         assertThat(failure(send("POST", "/v1/keys/rotate", ""), 503).message()).contains("node 3");
         down.clear();
-        assertThat(get("/v1/status", ClusterSchemas.Status.class).warnings())
+        assertThat(get("/v1/status", Schemas.Status.class).warnings())
                 .anyMatch(warning -> warning.contains("ashlar key rotate"));
 
         ApiResponse rotated = send("POST", "/v1/keys/rotate", "");
-        assertThat(Json.MAPPER.readValue(rotated.body(), ClusterSchemas.KeysRotated.class))
-                .isEqualTo(new ClusterSchemas.KeysRotated(newest, 1, 1));
+        assertThat(Json.MAPPER.readValue(rotated.body(), Schemas.KeysRotated.class))
+                .isEqualTo(new Schemas.KeysRotated(newest, 1, 1));
         assertThat(metadata.state().hosts().get("iqn.x:h").clear()).isEmpty();
         assertThat(metadata.state().hosts().get("iqn.x:h").chap(KEYS.keys())).contains(old);
-        assertThat(get("/v1/keys", ClusterSchemas.Key[].class)[1])
-                .isEqualTo(new ClusterSchemas.Key(newest, List.of(1, 2, 3), 1, 1, 0, 0));
-        assertThat(get("/v1/status", ClusterSchemas.Status.class).warnings()).isEmpty();
+        assertThat(get("/v1/keys", Schemas.Key[].class)[1])
+                .isEqualTo(new Schemas.Key(newest, List.of(1, 2, 3), 1, 1, 0, 0));
+        assertThat(get("/v1/status", Schemas.Status.class).warnings()).isEmpty();
         otherKeys.put(2, List.of());
-        assertThat(get("/v1/status", ClusterSchemas.Status.class).warnings())
+        assertThat(get("/v1/status", Schemas.Status.class).warnings())
                 .singleElement()
                 .asString()
                 .startsWith("node 2: cluster key " + newest + " is missing");
@@ -172,10 +170,10 @@ class HostsApiTest extends ApiFixture {
                 .isEqualTo(201);
         String path = "/v1/hosts/" + host + "/volumes/a";
         ApiResponse mapped = send("PUT", path, "{\"lun\": 5}");
-        assertThat(Json.MAPPER.readValue(mapped.body(), HostSchemas.Mapping.class))
-                .isEqualTo(new HostSchemas.Mapping(host, "a", 5, null, null, null));
-        assertThat(get("/v1/volumes/a", VolumeSchemas.Volume.class).mappings()).hasSize(1);
-        assertThat(get("/v1/hosts/" + host, HostSchemas.Host.class).mappings()).hasSize(1);
+        assertThat(Json.MAPPER.readValue(mapped.body(), Schemas.Mapping.class))
+                .isEqualTo(new Schemas.Mapping(host, "a", 5, null, null, null));
+        assertThat(get("/v1/volumes/a", Schemas.Volume.class).mappings()).hasSize(1);
+        assertThat(get("/v1/hosts/" + host, Schemas.Host.class).mappings()).hasSize(1);
         failure(send("DELETE", "/v1/hosts/" + host, ""), 409);
         assertThat(send("DELETE", path, "").status()).isEqualTo(204);
         assertThat(send("DELETE", "/v1/hosts/" + host, "").status()).isEqualTo(204);
@@ -191,18 +189,18 @@ class HostsApiTest extends ApiFixture {
         assertThat(send("POST", "/v1/host-groups", "{\"name\": \"esx\"}").status()).isEqualTo(201);
         send("PUT", "/v1/host-groups/esx/hosts/iqn.x:h", "");
         ApiResponse mapped = send("PUT", "/v1/host-groups/esx/volumes/a", "{\"lun\": 5}");
-        assertThat(Json.MAPPER.readValue(mapped.body(), HostSchemas.GroupMapping.class))
-                .isEqualTo(new HostSchemas.GroupMapping("a", 5, null, null));
-        assertThat(get("/v1/hosts/iqn.x:h", HostSchemas.Host.class).mappings())
-                .containsExactly(new HostSchemas.Mapping("iqn.x:h", "a", 5, "esx", null, null));
-        assertThat(get("/v1/host-groups/esx", HostSchemas.HostGroup.class).hosts())
+        assertThat(Json.MAPPER.readValue(mapped.body(), Schemas.GroupMapping.class))
+                .isEqualTo(new Schemas.GroupMapping("a", 5, null, null));
+        assertThat(get("/v1/hosts/iqn.x:h", Schemas.Host.class).mappings())
+                .containsExactly(new Schemas.Mapping("iqn.x:h", "a", 5, "esx", null, null));
+        assertThat(get("/v1/host-groups/esx", Schemas.HostGroup.class).hosts())
                 .containsExactly("iqn.x:h");
         failure(send("DELETE", "/v1/host-groups/esx", ""), 409);
         failure(send("DELETE", "/v1/hosts/iqn.x:h/volumes/a", ""), 409);
         assertThat(send("DELETE", "/v1/host-groups/esx/volumes/a", "").status()).isEqualTo(204);
         assertThat(send("DELETE", "/v1/host-groups/esx/hosts/iqn.x:h", "").status()).isEqualTo(204);
         assertThat(send("DELETE", "/v1/host-groups/esx", "").status()).isEqualTo(204);
-        assertThat(get("/v1/host-groups", HostSchemas.HostGroup[].class)).isEmpty();
+        assertThat(get("/v1/host-groups", Schemas.HostGroup[].class)).isEmpty();
     }
 
     /** Protects from hosts that never come: no initiator has such a name. */
@@ -250,7 +248,7 @@ class HostsApiTest extends ApiFixture {
         assertThat(send("POST", "/v1/hosts", "{\"name\": \"" + text + "\"}").status())
                 .isEqualTo(201);
         assertThat(metadata.state().hosts()).containsOnlyKeys("iqn.x:h");
-        assertThat(get("/v1/hosts/InitiatorName=iqn.x:H", HostSchemas.Host.class).name())
+        assertThat(get("/v1/hosts/InitiatorName=iqn.x:H", Schemas.Host.class).name())
                 .isEqualTo("iqn.x:h");
     }
 
@@ -273,7 +271,7 @@ class HostsApiTest extends ApiFixture {
         assertThat(send("POST", "/v1/hosts", body).status()).isEqualTo(201);
         String path = "/v1/hosts/iqn.1991-05.com.microsoft:büro-pc";
         assertThat(send("PUT", path + "/nqns/nqn.x:Büro", "").status()).isEqualTo(200);
-        assertThat(get(path, HostSchemas.Host.class).nqns()).containsExactly("nqn.x:Büro");
+        assertThat(get(path, Schemas.Host.class).nqns()).containsExactly("nqn.x:Büro");
         failure(send("POST", "/v1/hosts", "{\"name\": \"" + "ü".repeat(112) + "\"}"), 400);
     }
 }

@@ -2,8 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HostSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.Nonces;
 import io.ashlar.common.NvmeKey;
 import io.ashlar.common.NvmeKeys;
@@ -72,8 +71,8 @@ class NvmeKeysApiTest extends ApiFixture {
                 .contains("gen-tls-key");
         assertThat(record().nvme().open(KEYS.keys(), NQN)).isEqualTo(all);
         assertThat(record().nvme().open(KEYS.keys(), "nqn.other")).isEqualTo(NvmeKeys.UNREADABLE);
-        HostSchemas.Host shown = get(HOST, HostSchemas.Host.class);
-        assertThat(shown.dhchap()).isEqualTo(HostSchemas.Chap.MUTUAL);
+        Schemas.Host shown = get(HOST, Schemas.Host.class);
+        assertThat(shown.dhchap()).isEqualTo(Schemas.Chap.MUTUAL);
         assertThat(shown.tls()).isTrue();
         String audit = new String(send("GET", "/v1/audit", "").body(), StandardCharsets.UTF_8);
         assertThat(audit).contains("/dhchap", "/tls");
@@ -142,7 +141,7 @@ class NvmeKeysApiTest extends ApiFixture {
         metadata.apply(
                 new Command.SetNvmeKeys(
                         NQN, SealedNvmeKeys.NONE, SealedNvmeKeys.of(oldest, NQN, all)));
-        assertThat(get("/v1/keys", ClusterSchemas.Key[].class)[0].hosts()).isEqualTo(1);
+        assertThat(get("/v1/keys", Schemas.Key[].class)[0].hosts()).isEqualTo(1);
         done("POST", "/v1/keys/rotate", "");
         ClusterKeys newest = KEYS.keys().only(List.of(KEYS.keys().ids().getLast()));
         assertThat(record().nvme().open(newest, NQN)).isEqualTo(all);

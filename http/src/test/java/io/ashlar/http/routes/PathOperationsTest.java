@@ -2,9 +2,9 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.HostSchemas.HostPath;
-import io.ashlar.api.HostSchemas.HostPaths;
-import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.HostPath;
+import io.ashlar.api.Schemas.HostPaths;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Environment;
@@ -41,7 +41,7 @@ class PathOperationsTest {
         }
 
         @Override
-        public Map<NodeId, NodeSchemas.Local> ask(Collection<NodeRecord> nodes) {
+        public Map<NodeId, Schemas.Local> ask(Collection<NodeRecord> nodes) {
             throw new AssertionError("not needed");
         }
 

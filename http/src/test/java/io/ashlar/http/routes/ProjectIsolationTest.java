@@ -2,7 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.HealthSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Nonces;
 import io.ashlar.common.NvmeKey;
@@ -198,8 +198,8 @@ class ProjectIsolationTest extends ProjectFixture {
         return new AssociationId(host, host + ",i,0x1", new NodeId(1));
     }
 
-    private static HealthSchemas.Condition condition(VolumeRecord volume) {
-        return new HealthSchemas.Condition(
+    private static Schemas.Condition condition(VolumeRecord volume) {
+        return new Schemas.Condition(
                 "DEVICE_FAILED",
                 "WARNING",
                 "volume/" + volume.name(),

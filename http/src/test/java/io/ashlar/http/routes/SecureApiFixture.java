@@ -3,7 +3,7 @@ package io.ashlar.http.routes;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.AccessSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
@@ -154,7 +154,7 @@ abstract class SecureApiFixture {
     }
 
     String tokenBy(String creator, String name, String role, Long seconds) throws Exception {
-        var body = new AccessSchemas.CreateToken(name, role, seconds, null);
+        var body = new Schemas.CreateToken(name, role, seconds, null);
         return json(send(creator, "POST", "/v1/tokens", body)).path("secret").asString();
     }
 
@@ -163,12 +163,12 @@ abstract class SecureApiFixture {
     }
 
     String joinTokenBy(String creator, Long seconds) throws Exception {
-        var body = new AccessSchemas.CreateJoinToken(seconds);
+        var body = new Schemas.CreateJoinToken(seconds);
         return json(send(creator, "POST", "/v1/join-tokens", body)).path("secret").asString();
     }
 
     HttpResponse<String> join(String token, int node, KeyPair keys) throws Exception {
-        var body = new AccessSchemas.Join(node, "127.0.0.1", Pem.of(keys.getPublic()), null);
+        var body = new Schemas.Join(node, "127.0.0.1", Pem.of(keys.getPublic()), null);
         return send(token, "POST", "/v1/join", body);
     }
 

@@ -3,8 +3,7 @@ package io.ashlar.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.api.AccessSchemas;
-import io.ashlar.api.MirrorSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.metadata.command.Command;
@@ -79,7 +78,7 @@ class SecureApiTest extends SecureApiFixture {
                         PeerInvitation.parse(invitation).orElseThrow().token(),
                         "POST",
                         "/v1/peer/pairing",
-                        new MirrorSchemas.PeerPairing(
+                        new Schemas.PeerPairing(
                                 new UUID(8, 9), List.of("127.0.0.1:1"), "0".repeat(64), token)));
         return token;
     }
@@ -249,7 +248,7 @@ class SecureApiTest extends SecureApiFixture {
 
     @Test
     void onlyTheHashOfATokenIsStoredAlsoWithAnIdempotencyKey() throws Exception {
-        var body = new AccessSchemas.CreateToken("ci", "admin", null, null);
+        var body = new Schemas.CreateToken("ci", "admin", null, null);
         String secret =
                 json(send(ROOT, "POST", "/v1/tokens", body, "Idempotency-Key", "k"))
                         .path("secret")

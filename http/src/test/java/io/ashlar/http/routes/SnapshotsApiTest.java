@@ -2,9 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.Crc32c;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
@@ -22,7 +20,7 @@ class SnapshotsApiTest extends ApiFixture {
         send("POST", "/v1/volumes", "{\"name\": \"db\", \"size\": \"4MiB\"}");
         String hourly = "{\"volumes\": [\"db\"], \"everySeconds\": 3600, \"keep\": 24}";
         assertThat(send("PUT", "/v1/schedules/hourly", hourly).status()).isEqualTo(200);
-        assertThat(get("/v1/schedules", SnapshotSchemas.Schedule[].class))
+        assertThat(get("/v1/schedules", Schemas.Schedule[].class))
                 .singleElement()
                 .satisfies(schedule -> {
                     assertThat(schedule.volumes()).containsExactly("db");
@@ -34,7 +32,7 @@ class SnapshotsApiTest extends ApiFixture {
         }
         ApiResponse fewer =
                 query("PUT", "/v1/schedules/hourly", "dryRun=true", hourly.replace("24", "1"));
-        assertThat(Json.MAPPER.readValue(fewer.body(), SnapshotSchemas.Schedule.class).surplus())
+        assertThat(Json.MAPPER.readValue(fewer.body(), Schemas.Schedule.class).surplus())
                 .isEqualTo(2);
         failure(send("PUT", "/v1/schedules/x", "{\"volumes\": [\"db\"]}"), 400);
         failure(send("PUT", "/v1/schedules/x", hourly.replace("3600", "0")), 400);
@@ -59,7 +57,7 @@ class SnapshotsApiTest extends ApiFixture {
                 send("POST", "/v1/snapshots", "{\"volumes\": [\"db\", \"db\"], \"name\": \"x\"}"),
                 400);
         failure(send("POST", "/v1/snapshots", "{\"volumes\": [\"no\"], \"name\": \"x\"}"), 404);
-        assertThat(get("/v1/snapshots", SnapshotSchemas.Snapshot[].class)).hasSize(2);
+        assertThat(get("/v1/snapshots", Schemas.Snapshot[].class)).hasSize(2);
 
         String path = "/v1/volumes/db/snapshots/monday";
         assertThat(send("PATCH", path, "{\"isProtected\": true}").status()).isEqualTo(200);
@@ -68,13 +66,13 @@ class SnapshotsApiTest extends ApiFixture {
 
         ApiResponse clone = send("POST", path + "/clone", "{\"name\": \"test\", \"lun\": 9}");
         assertThat(clone.status()).isEqualTo(201);
-        assertThat(get("/v1/volumes/test", VolumeSchemas.Volume.class).anyHostLun()).isEqualTo(9);
-        assertThat(get(path, SnapshotSchemas.Snapshot.class).clones()).containsExactly("test");
+        assertThat(get("/v1/volumes/test", Schemas.Volume.class).anyHostLun()).isEqualTo(9);
+        assertThat(get(path, Schemas.Snapshot.class).clones()).containsExactly("test");
         assertThat(failure(send("DELETE", path, ""), 409).remedy()).contains("delete that one");
         failure(send("DELETE", "/v1/volumes/db", ""), 409);
 
         ApiResponse back = send("POST", path + "/rollback", "{\"keep\": \"mistake\"}");
-        assertThat(Json.MAPPER.readValue(back.body(), SnapshotSchemas.Snapshot.class).name())
+        assertThat(Json.MAPPER.readValue(back.body(), Schemas.Snapshot.class).name())
                 .isEqualTo("mistake");
         assertThat(send("POST", path + "/rollback", "{}").status()).isEqualTo(200);
         failure(send("POST", "/v1/volumes/db/snapshots/no/rollback", "{}"), 404);
@@ -94,14 +92,14 @@ class SnapshotsApiTest extends ApiFixture {
         }
         String path = "/v1/volumes/db/snapshots/b/extents";
         isChanged = true;
-        SnapshotSchemas.Extents extents = get(path, SnapshotSchemas.Extents.class);
+        Schemas.Extents extents = get(path, Schemas.Extents.class);
         assertThat(extents.extents())
-                .containsExactly(new SnapshotSchemas.Extent((4 << 20) + 3 * 4096, 4096, "data"));
+                .containsExactly(new Schemas.Extent((4 << 20) + 3 * 4096, 4096, "data"));
         assertThat(extents.next()).isNull();
-        assertThat(get("/v1/volumes/db/snapshots/a/space", SnapshotSchemas.SpacePart.class))
-                .isEqualTo(new SnapshotSchemas.SpacePart(4096, null));
-        assertThat(get("/v1/volumes/db/space", SnapshotSchemas.SpacePart.class))
-                .isEqualTo(new SnapshotSchemas.SpacePart(4096, null));
+        assertThat(get("/v1/volumes/db/snapshots/a/space", Schemas.SpacePart.class))
+                .isEqualTo(new Schemas.SpacePart(4096, null));
+        assertThat(get("/v1/volumes/db/space", Schemas.SpacePart.class))
+                .isEqualTo(new Schemas.SpacePart(4096, null));
         failure(ask("/v1/volumes/no/space", Map.of()), 404);
         failure(ask(path, Map.of("from", "other@a")), 400);
         failure(ask(path, Map.of("from", "no")), 404);
@@ -145,13 +143,13 @@ class SnapshotsApiTest extends ApiFixture {
         failure(put(path + "/data", Map.of("stream", two), new byte[0]), 409);
         assertThat(imported).hasSize(1);
         put(path + "/position", Map.of("stream", one, "position", "12288"), new byte[0]);
-        assertThat(get("/v1/volumes/copy", VolumeSchemas.Volume.class).imported())
+        assertThat(get("/v1/volumes/copy", Schemas.Volume.class).imported())
                 .isEqualTo(12_288);
         String finish = "{\"stream\": \"%s\", \"snapshot\": \"%s\", \"id\": \"%s\"}";
         assertThat(send("POST", path + "/finish", finish.formatted(one, "mon", two)).status())
                 .isEqualTo(200);
-        assertThat(get("/v1/volumes/copy", VolumeSchemas.Volume.class).imported()).isNull();
-        assertThat(get("/v1/volumes/copy/snapshots/mon", SnapshotSchemas.Snapshot.class).id())
+        assertThat(get("/v1/volumes/copy", Schemas.Volume.class).imported()).isNull();
+        assertThat(get("/v1/volumes/copy/snapshots/mon", Schemas.Snapshot.class).id())
                 .isEqualTo(UUID.fromString(two));
 
         String next = ", \"base\": \"%s\", \"snapshot\": \"%s\"";
@@ -193,8 +191,8 @@ class SnapshotsApiTest extends ApiFixture {
     void keysOfStreamsAreOpenedAndNotKept() {
         ApiResponse made = send("POST", "/v1/stream-keys", "", "one");
         assertThat(made.status()).isEqualTo(201);
-        ClusterSchemas.StreamKey key =
-                Json.MAPPER.readValue(made.body(), ClusterSchemas.StreamKey.class);
+        Schemas.StreamKey key =
+                Json.MAPPER.readValue(made.body(), Schemas.StreamKey.class);
         assertThat(key.toString()).doesNotContain(key.secret());
         String request = "{\"key\": \"%s\", \"sealed\": \"%s\"}";
         ApiResponse opened =
@@ -203,13 +201,13 @@ class SnapshotsApiTest extends ApiFixture {
                         "/v1/stream-keys/open",
                         request.formatted(key.key(), key.sealed()),
                         "two");
-        assertThat(Json.MAPPER.readValue(opened.body(), ClusterSchemas.StreamKey.class))
+        assertThat(Json.MAPPER.readValue(opened.body(), Schemas.StreamKey.class))
                 .isEqualTo(key);
         assertThat(metadata.state().administration().requests()).isEmpty();
         assertThat(metadata.state().toString()).doesNotContain(key.secret());
 
         String other = "0123456789abcdef";
-        ClusterSchemas.Failure missing =
+        Schemas.Failure missing =
                 failure(
                         send(
                                 "POST",
@@ -231,7 +229,7 @@ class SnapshotsApiTest extends ApiFixture {
                 "{\"stream\": \"" + stream + "\", \"bytes\": 1073741824, \"encrypted\": true%s}";
         String path = "/v1/volumes/hidden/import";
         assertThat(send("POST", path, begin.formatted("")).status()).isEqualTo(200);
-        assertThat(get("/v1/volumes/hidden", VolumeSchemas.Volume.class).encrypted()).isTrue();
+        assertThat(get("/v1/volumes/hidden", Schemas.Volume.class).encrypted()).isTrue();
         assertThat(send("POST", path, begin.formatted(", \"resume\": true")).status())
                 .isEqualTo(200);
         String finish = "{\"stream\": \"%s\", \"snapshot\": \"mon\", \"id\": \"%s\"}";

@@ -2,8 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ class SparseVolumeApiTest extends ApiFixture {
     void shrinkAsksEachGroupOnceBeforeAndOnceAfter() {
         String body = "{\"size\": \"1GiB\", \"shrink\": true}";
         assertThat(send("PATCH", "/v1/volumes/db", body).status()).isEqualTo(200);
-        assertThat(get("/v1/volumes/db", VolumeSchemas.Volume.class).bytes()).isEqualTo(1 << 30);
+        assertThat(get("/v1/volumes/db", Schemas.Volume.class).bytes()).isEqualTo(1 << 30);
         assertThat(listRequests).isEqualTo(2 * groups);
     }
 
@@ -61,7 +60,7 @@ class SparseVolumeApiTest extends ApiFixture {
             ApiResponse response =
                     query("GET", "/v1/volumes/db/snapshots/a/extents", "offset=" + next, "");
             assertThat(response.status()).isEqualTo(200);
-            var page = Json.MAPPER.readValue(response.body(), SnapshotSchemas.Extents.class);
+            var page = Json.MAPPER.readValue(response.body(), Schemas.Extents.class);
             page.extents().forEach(extent -> reported.add(extent.offset() / CHUNK_BYTES));
             next = page.next();
         }

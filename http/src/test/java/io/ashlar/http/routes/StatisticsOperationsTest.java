@@ -3,8 +3,7 @@ package io.ashlar.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.StatisticsSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.StageTimes;
 import io.ashlar.common.StageTimes.Span;
@@ -31,11 +30,11 @@ import org.junit.jupiter.api.Test;
 /** Rates are differences of what owners have counted, by each one's own clock. */
 class StatisticsOperationsTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final StatisticsSchemas.IoCounts NOTHING =
-            new StatisticsSchemas.IoCounts(0, 0, List.of());
+    private static final Schemas.IoCounts NOTHING =
+            new Schemas.IoCounts(0, 0, List.of());
 
     private final FakeMetadata metadata = Fixtures.founded();
-    private final Map<NodeId, StatisticsSchemas.OwnerCounts> counts = new TreeMap<>();
+    private final Map<NodeId, Schemas.OwnerCounts> counts = new TreeMap<>();
     private final StatisticsOperations handlers =
             new StatisticsOperations(
                     new ControlAccess(metadata, Environment.system(System::nanoTime)),
@@ -51,7 +50,7 @@ class StatisticsOperationsTest {
         }
 
         @Override
-        public Map<NodeId, NodeSchemas.Local> ask(Collection<NodeRecord> nodes) {
+        public Map<NodeId, Schemas.Local> ask(Collection<NodeRecord> nodes) {
             return Map.of();
         }
 
@@ -87,17 +86,17 @@ class StatisticsOperationsTest {
 
     private void owner(int node, String incarnation, long nanos, long reads, int queue) {
         long bucket = LatencyBuckets.of(2_000_000);
-        StatisticsSchemas.IoCounts io =
-                new StatisticsSchemas.IoCounts(
+        Schemas.IoCounts io =
+                new Schemas.IoCounts(
                         4096 * reads, 2_000_000 * reads, List.of(bucket, reads));
         counts.put(
                 new NodeId(node),
-                new StatisticsSchemas.OwnerCounts(
+                new Schemas.OwnerCounts(
                         node,
                         incarnation,
                         nanos,
                         List.of(
-                                new StatisticsSchemas.VolumeCounts(
+                                new Schemas.VolumeCounts(
                                         1, queue, io, NOTHING, NOTHING, stages(node, reads)))));
     }
 
@@ -125,7 +124,7 @@ class StatisticsOperationsTest {
 
     @Test
     void ratesAreByEachNodesOwnClock() {
-        StatisticsSchemas.VolumeActivity volume = handlers.volume("db", 2);
+        Schemas.VolumeActivity volume = handlers.volume("db", 2);
         assertThat(paused).isEqualTo(Duration.ofSeconds(2));
         assertThat(volume.owner()).isEqualTo(2);
         assertThat(volume.queueDepth()).isEqualTo(5);
@@ -141,17 +140,17 @@ class StatisticsOperationsTest {
     @Test
     void aCommandsTimeIsSplitByWhatItWaitedFor() {
         owner(3, "c", SECOND, 3, 0);
-        StatisticsSchemas.VolumeActivity volume = handlers.volume("db", 2);
+        Schemas.VolumeActivity volume = handlers.volume("db", 2);
         assertThat(volume.reads().stages())
-                .isEqualTo(new StatisticsSchemas.Stages(0, 0.1, 0.4, 1.0, 0.1, 0.4, 0));
+                .isEqualTo(new Schemas.Stages(0, 0.1, 0.4, 1.0, 0.1, 0.4, 0));
         assertThat(volume.writes().stages()).isNull();
     }
 
     @Test
     void nodesAreShownAsOwners() {
-        StatisticsSchemas.Activity activity = handlers.all(1);
+        Schemas.Activity activity = handlers.all(1);
         assertThat(activity.nodes())
-                .extracting(StatisticsSchemas.NodeActivity::node)
+                .extracting(Schemas.NodeActivity::node)
                 .containsExactly(1, 2, 3);
         assertThat(activity.nodes().get(1).reads().perSecond()).isEqualTo(500);
         assertThat(activity.nodes().get(2).reads().perSecond())

@@ -2,8 +2,8 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.NodeSchemas.StopCheck;
-import io.ashlar.api.NodeSchemas.StopObstacle;
+import io.ashlar.api.Schemas.StopCheck;
+import io.ashlar.api.Schemas.StopObstacle;
 import io.ashlar.common.NodeId;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;

@@ -2,10 +2,9 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.UpgradeSchemas;
-import io.ashlar.api.UpgradeSchemas.Phase;
+import io.ashlar.api.ClientJson;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Phase;
 import io.ashlar.common.Build;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
@@ -30,8 +29,8 @@ class UpgradeApiTest extends ApiFixture {
         return new String(health.body(), StandardCharsets.UTF_8);
     }
 
-    private UpgradeSchemas.Upgrade upgrade() {
-        return get("/v1/upgrade", UpgradeSchemas.Upgrade.class);
+    private Schemas.Upgrade upgrade() {
+        return get("/v1/upgrade", Schemas.Upgrade.class);
     }
 
     /** Protects a node that is down during an upgrade from being left behind. */
@@ -43,11 +42,11 @@ class UpgradeApiTest extends ApiFixture {
         down.add(3);
         assertThat(upgrade().phase()).isEqualTo(Phase.MIXED);
         assertThat(upgrade().lacking()).containsExactly(3);
-        ClusterSchemas.Failure refused = failure(send("POST", "/v1/upgrade/finalize", ""), 409);
+        Schemas.Failure refused = failure(send("POST", "/v1/upgrade/finalize", ""), 409);
         assertThat(refused.code()).isEqualTo("format_version");
         assertThat(refused.message()).endsWith("not supported by node 3");
 
-        ClusterSchemas.Status status = get("/v1/status", ClusterSchemas.Status.class);
+        Schemas.Status status = get("/v1/status", Schemas.Status.class);
         assertThat(status.formats().version()).isEqualTo(1);
         assertThat(status.nodes())
                 .extracting(node -> node.build().software())
@@ -60,8 +59,8 @@ class UpgradeApiTest extends ApiFixture {
                 .isEqualTo(200);
         assertThat(metadata.state().versions().active()).isEqualTo(1);
         ApiResponse done = send("POST", "/v1/upgrade/finalize", "");
-        assertThat(Json.MAPPER.readValue(done.body(), UpgradeSchemas.Finalized.class))
-                .isEqualTo(new UpgradeSchemas.Finalized(1, 2));
+        assertThat(Json.MAPPER.readValue(done.body(), Schemas.Finalized.class))
+                .isEqualTo(new Schemas.Finalized(1, 2));
         assertThat(conditions()).doesNotContain("UPGRADE_INCOMPLETE");
     }
 
@@ -82,7 +81,7 @@ class UpgradeApiTest extends ApiFixture {
         String json =
                 "{\"cluster\": \"%s\", \"node\": 2, \"newer\": {\"a\": 1}}"
                         .formatted(new UUID(1, 2));
-        assertThat(Json.PEERS.readValue(json, NodeSchemas.Local.class).node()).isEqualTo(2);
+        assertThat(ClientJson.MAPPER.readValue(json, Schemas.Local.class).node()).isEqualTo(2);
     }
 
     /**
@@ -90,7 +89,7 @@ class UpgradeApiTest extends ApiFixture {
      */
     @Test
     void aRequestToAPeerLeavesOutUnusedFields() {
-        assertThat(Json.PEERS.writeValueAsString(new NodeSchemas.ReplaceDevice(null)))
+        assertThat(ClientJson.MAPPER.writeValueAsString(new Schemas.ReplaceDevice(null)))
                 .isEqualTo("{}");
     }
 }

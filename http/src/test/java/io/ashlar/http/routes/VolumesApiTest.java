@@ -2,9 +2,7 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.VolumeId;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
@@ -72,7 +70,7 @@ class VolumesApiTest extends ApiFixture {
     /** Protects the way from a request to a volume, and its even spread over the nodes. */
     @Test
     void createsListsShowsAndDeletesAVolume() {
-        VolumeSchemas.Volume made =
+        Schemas.Volume made =
                 create("{\"name\": \"demo\", \"size\": \"1GiB\", \"anyHost\": true, \"lun\": 1}");
         assertThat(made.bytes()).isEqualTo(1L << 30);
         assertThat(made.chunks()).isEqualTo(256);
@@ -80,10 +78,10 @@ class VolumesApiTest extends ApiFixture {
         assertThat(made.primaries().values().stream().mapToLong(n -> n).sum()).isEqualTo(256);
         assertThat(made.primaries().values()).allMatch(n -> n >= 77 && n <= 94);
 
-        assertThat(get("/v1/volumes", VolumeSchemas.Volume[].class))
+        assertThat(get("/v1/volumes", Schemas.Volume[].class))
                 .usingRecursiveFieldByFieldElementComparatorIgnoringFields("refused")
                 .containsExactly(made);
-        assertThat(get("/v1/volumes/demo", VolumeSchemas.Volume.class)).isEqualTo(made);
+        assertThat(get("/v1/volumes/demo", Schemas.Volume.class)).isEqualTo(made);
         assertThat(send("DELETE", "/v1/volumes/demo", "").status()).isEqualTo(204);
         assertThat(failure(send("GET", "/v1/volumes/demo", ""), 404).code()).isEqualTo("not_found");
     }
@@ -126,7 +124,7 @@ class VolumesApiTest extends ApiFixture {
         mapBeforeNextCommand("b");
         String clone = "{\"name\": \"d\", \"anyHost\": true}";
         assertThat(send("POST", "/v1/volumes/c/snapshots/s/clone", clone).status()).isEqualTo(201);
-        assertThat(get("/v1/volumes/d", VolumeSchemas.Volume.class).anyHostLun()).isEqualTo(3);
+        assertThat(get("/v1/volumes/d", Schemas.Volume.class).anyHostLun()).isEqualTo(3);
     }
 
     private void mapBeforeNextCommand(String volume) {
@@ -157,7 +155,7 @@ class VolumesApiTest extends ApiFixture {
                 "null|the body is null",
             })
     void refusesVolumesThatMakeNoSense(String body, String complaint) {
-        ClusterSchemas.Failure failure = failure(send("POST", "/v1/volumes", body), 400);
+        Schemas.Failure failure = failure(send("POST", "/v1/volumes", body), 400);
         assertThat(failure.message()).contains(complaint);
         assertThat(metadata.state().volumes()).isEmpty();
     }
@@ -167,17 +165,17 @@ class VolumesApiTest extends ApiFixture {
     void fenceProofTellsEachStep() {
         create("{\"name\":\"proven\",\"size\":\"1GiB\"}");
         MOVES.counters.refused(new VolumeId(1), VolumeCounters.Refusal.TICKET);
-        VolumeSchemas.FenceProof proof =
-                get("/v1/volumes/proven/fence-proof", VolumeSchemas.FenceProof.class);
+        Schemas.FenceProof proof =
+                get("/v1/volumes/proven/fence-proof", Schemas.FenceProof.class);
         assertThat(proof.nodes()).containsExactly(1);
         assertThat(proof.refused()).isPositive();
-        VolumeSchemas.OwnerChange change = proof.ownerChanges().getFirst();
+        Schemas.OwnerChange change = proof.ownerChanges().getFirst();
         assertThat(change.heldMillis()).isEqualTo(1.0);
         assertThat(change.servingMillis()).isEqualTo(5.5);
         assertThat(change.pauseMillis()).isEqualTo(4.5);
         assertThat(change.confirmations().getFirst().primary()).isEqualTo("node2#66");
         assertThat(proof.ingressSwitches().getFirst().mark()).isEqualTo(77);
-        assertThat(get("/v1/volumes/proven", VolumeSchemas.Volume.class).refused()).isPositive();
+        assertThat(get("/v1/volumes/proven", Schemas.Volume.class).refused()).isPositive();
         failure(send("GET", "/v1/volumes/none/fence-proof", ""), 404);
         failure(send("GET", "/v1/local/volumes/x/fence-proof", ""), 400);
     }
@@ -211,24 +209,24 @@ class VolumesApiTest extends ApiFixture {
                 send("PATCH", "/v1/volumes/db", "{\"size\": \"4MiB\", \"discardData\": true}"),
                 400);
         isChanged = true;
-        ClusterSchemas.Failure data =
+        Schemas.Failure data =
                 failure(send("PATCH", "/v1/volumes/db", small.formatted("")), 409);
         assertThat(data.code()).isEqualTo("holds_data");
         assertThat(data.message()).contains("at byte " + ((4 << 20) + 3 * 4096));
-        assertThat(get("/v1/volumes/db", VolumeSchemas.Volume.class).bytes()).isEqualTo(1 << 30);
-        assertThat(get("/v1/snapshots", SnapshotSchemas.Snapshot[].class)).isEmpty();
+        assertThat(get("/v1/volumes/db", Schemas.Volume.class).bytes()).isEqualTo(1 << 30);
+        assertThat(get("/v1/snapshots", Schemas.Snapshot[].class)).isEmpty();
         assertThat(query("PATCH", "/v1/volumes/db", "dryRun=true", small.formatted("")).status())
                 .isEqualTo(200);
-        assertThat(get("/v1/volumes/db", VolumeSchemas.Volume.class).bytes()).isEqualTo(1 << 30);
+        assertThat(get("/v1/volumes/db", Schemas.Volume.class).bytes()).isEqualTo(1 << 30);
 
         isChanged = false;
         assertThat(send("PATCH", "/v1/volumes/db", small.formatted("")).status()).isEqualTo(200);
-        assertThat(get("/v1/volumes/db", VolumeSchemas.Volume.class).bytes()).isEqualTo(4 << 20);
-        assertThat(get("/v1/snapshots", SnapshotSchemas.Snapshot[].class)).isEmpty();
+        assertThat(get("/v1/volumes/db", Schemas.Volume.class).bytes()).isEqualTo(4 << 20);
+        assertThat(get("/v1/snapshots", Schemas.Snapshot[].class)).isEmpty();
         send("PATCH", "/v1/volumes/db", "{\"size\": \"1GiB\", \"shrink\": true}");
         isChanged = true;
         send("PATCH", "/v1/volumes/db", small.formatted(", \"discardData\": true"));
-        assertThat(get("/v1/volumes/db", VolumeSchemas.Volume.class).bytes()).isEqualTo(4 << 20);
+        assertThat(get("/v1/volumes/db", Schemas.Volume.class).bytes()).isEqualTo(4 << 20);
     }
 
     /** Protects a host from a volume that shrinks when its administrator has given up. */
@@ -239,7 +237,7 @@ class VolumesApiTest extends ApiFixture {
         lookNanos = Duration.ofSeconds(16).toNanos();
         assertThat(failure(send("PATCH", "/v1/volumes/db", small), 409).code())
                 .isEqualTo("timed_out");
-        assertThat(get("/v1/volumes/db", VolumeSchemas.Volume.class).bytes()).isEqualTo(1 << 30);
+        assertThat(get("/v1/volumes/db", Schemas.Volume.class).bytes()).isEqualTo(1 << 30);
         assertThat(metadata.state().volumeNamed("db").orElseThrow().layers().copyPoints())
                 .isEmpty();
         lookNanos = 0;
@@ -260,8 +258,8 @@ class VolumesApiTest extends ApiFixture {
                 assertThat(metadata.state().administration().requests()).isEmpty();
             }
         }
-        assertThat(get("/v1/volumes/db", VolumeSchemas.Volume.class).bytes()).isEqualTo(4 << 20);
-        assertThat(get("/v1/snapshots", SnapshotSchemas.Snapshot[].class)).isEmpty();
+        assertThat(get("/v1/volumes/db", Schemas.Volume.class).bytes()).isEqualTo(4 << 20);
+        assertThat(get("/v1/snapshots", Schemas.Snapshot[].class)).isEmpty();
     }
 
     /** Protects hosts that were told of no cache, and therefore do not flush. */
@@ -271,11 +269,11 @@ class VolumesApiTest extends ApiFixture {
         String path = "/v1/volumes/db/settings";
         ApiResponse dry = query("PUT", path, "dryRun=true", "{\"durability\": \"sync\"}");
         assertThat(dry.status()).isEqualTo(200);
-        assertThat(get("/v1/volumes/db", VolumeSchemas.Volume.class).durability())
+        assertThat(get("/v1/volumes/db", Schemas.Volume.class).durability())
                 .isEqualTo("replicated");
         for (int i = 0; i < 2; i++) {
             assertThat(send("PUT", path, "{\"durability\": \"sync\"}").status()).isEqualTo(200);
-            assertThat(get("/v1/volumes/db", VolumeSchemas.Volume.class).durability()).isNull();
+            assertThat(get("/v1/volumes/db", Schemas.Volume.class).durability()).isNull();
         }
         failure(send("PUT", path, "{\"durability\": \"replicated\"}"), 400);
         failure(send("PUT", path, "{}"), 400);
@@ -284,20 +282,20 @@ class VolumesApiTest extends ApiFixture {
     /** Protects data from a hasty deletion, and the room on disks from what nobody wants back. */
     @Test
     void aDeletedVolumeCanBeRestored() {
-        VolumeSchemas.Volume made = create("{\"name\": \"db\", \"size\": \"1GiB\", \"lun\": 3}");
+        Schemas.Volume made = create("{\"name\": \"db\", \"size\": \"1GiB\", \"lun\": 3}");
         assertThat(send("DELETE", "/v1/volumes/db", "").status()).isEqualTo(204);
-        assertThat(get("/v1/volumes", VolumeSchemas.Volume[].class)).isEmpty();
-        assertThat(get("/v1/pools/default", VolumeSchemas.Pool.class).volumes()).isZero();
-        VolumeSchemas.TrashedVolume trashed =
-                get("/v1/trash", VolumeSchemas.TrashedVolume[].class)[0];
+        assertThat(get("/v1/volumes", Schemas.Volume[].class)).isEmpty();
+        assertThat(get("/v1/pools/default", Schemas.Pool.class).volumes()).isZero();
+        Schemas.TrashedVolume trashed =
+                get("/v1/trash", Schemas.TrashedVolume[].class)[0];
         assertThat(trashed.name()).isEqualTo("db");
         Instant until = Instant.parse(trashed.deleted()).plus(Duration.ofDays(7));
         assertThat(Instant.parse(trashed.until())).isBetween(until, until.plusSeconds(60));
         create("{\"name\": \"db\", \"size\": \"1GiB\"}");
         failure(send("POST", "/v1/trash/db/restore", "{}"), 409);
         ApiResponse back = send("POST", "/v1/trash/db/restore", "{\"name\": \"db2\"}");
-        VolumeSchemas.Volume restored =
-                Json.MAPPER.readValue(back.body(), VolumeSchemas.Volume.class);
+        Schemas.Volume restored =
+                Json.MAPPER.readValue(back.body(), Schemas.Volume.class);
         assertThat(restored.identity()).isEqualTo(made.identity());
         assertThat(restored.anyHostLun()).isEqualTo(3);
 
@@ -322,10 +320,10 @@ class VolumesApiTest extends ApiFixture {
     /** Protects who is told that a volume has a name: nobody else took it away in between. */
     @Test
     void ofTwoRenamesAtOnceOneIsRefused() {
-        VolumeSchemas.Volume made = create("{\"name\": \"db\", \"size\": \"1GiB\"}");
+        Schemas.Volume made = create("{\"name\": \"db\", \"size\": \"1GiB\"}");
         metadata.interpose(new Command.RenameVolume(new VolumeId(made.id()), "db", "one"));
         failure(send("PUT", "/v1/volumes/db/name", "{\"name\": \"two\"}"), 409);
-        assertThat(get("/v1/volumes/one", VolumeSchemas.Volume.class).id()).isEqualTo(made.id());
+        assertThat(get("/v1/volumes/one", Schemas.Volume.class).id()).isEqualTo(made.id());
     }
 
     /** Protects who keeps order by labels: lists hold what has all of them. */
@@ -336,12 +334,12 @@ class VolumesApiTest extends ApiFixture {
         send("PATCH", "/v1/volumes/a/labels", "{\"labels\": {\"tier\": \"gold\", \"x\": \"1\"}}");
         send("PATCH", "/v1/volumes/b/labels", "{\"labels\": {\"tier\": \"tin\"}}");
         ApiResponse changed = send("PATCH", "/v1/volumes/a/labels", "{\"labels\": {\"x\": null}}");
-        assertThat(Json.MAPPER.readValue(changed.body(), VolumeSchemas.Volume.class).labels())
+        assertThat(Json.MAPPER.readValue(changed.body(), Schemas.Volume.class).labels())
                 .isEqualTo(Map.of("tier", "gold"));
         for (String[] each :
                 new String[][] {{"tier", "2"}, {"tier=gold", "1"}, {"tier=gold,x", "0"}}) {
             ApiResponse found = query("GET", "/v1/volumes", "label=" + each[0], "");
-            assertThat(Json.MAPPER.readValue(found.body(), VolumeSchemas.Volume[].class))
+            assertThat(Json.MAPPER.readValue(found.body(), Schemas.Volume[].class))
                     .as(each[0])
                     .hasSize(Integer.parseInt(each[1]));
         }
@@ -363,8 +361,8 @@ class VolumesApiTest extends ApiFixture {
         for (String id : ids) {
             assertThat(send("POST", "/v1/trash/" + id + "/restore", "{}").status()).isEqualTo(200);
         }
-        assertThat(get("/v1/volumes", VolumeSchemas.Volume[].class))
-                .extracting(VolumeSchemas.Volume::name)
+        assertThat(get("/v1/volumes", Schemas.Volume[].class))
+                .extracting(Schemas.Volume::name)
                 .containsExactlyInAnyOrder("db", Long.toString(first));
     }
 }

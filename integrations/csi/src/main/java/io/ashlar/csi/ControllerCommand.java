@@ -1,8 +1,8 @@
 package io.ashlar.csi;
 
-import io.ashlar.csi.cluster.ApiClient;
 import io.ashlar.csi.cluster.Cluster;
 import io.ashlar.csi.cluster.Credentials;
+import io.ashlar.csi.cluster.FailoverClient;
 import io.ashlar.csi.controller.ControllerService;
 import io.ashlar.csi.rpc.UnixSockets;
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class ControllerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var cluster = new Cluster(new ApiClient(nodes, new Credentials(caFile, tokenFile)));
+        var cluster = new Cluster(new FailoverClient(nodes, new Credentials(caFile, tokenFile)));
         UnixSockets.serve(endpoint.getPath(), new IdentityService(), new ControllerService(cluster))
                 .awaitTermination();
         return 0;

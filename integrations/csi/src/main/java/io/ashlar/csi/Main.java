@@ -1,7 +1,7 @@
 package io.ashlar.csi;
 
 import io.ashlar.common.SoftwareVersion;
-import io.ashlar.csi.cluster.ApiClient;
+import io.ashlar.csi.cluster.FailoverClient;
 import io.ashlar.csi.initiator.PortalFilter;
 import io.ashlar.csi.model.NodeId;
 import io.ashlar.csi.rpc.CsiException;
@@ -36,7 +36,7 @@ public final class Main implements CommandLine.IVersionProvider {
 
     static CommandLine commandLine() {
         return new CommandLine(new Main())
-                .registerConverter(URI.class, converter(ApiClient::parseAddress))
+                .registerConverter(URI.class, converter(FailoverClient::parseAddress))
                 .registerConverter(NodeId.class, converter(NodeId::ofName))
                 .registerConverter(IpSubnetFilterRule.class, converter(PortalFilter::parseNetwork))
                 .registerConverter(

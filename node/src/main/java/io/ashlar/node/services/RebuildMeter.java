@@ -1,12 +1,13 @@
 package io.ashlar.node.services;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
+import io.ashlar.control.views.CopyingViews;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.NodeRecord;
@@ -45,7 +46,7 @@ public final class RebuildMeter {
     /** Each device's last answer, by pool. */
     private final Map<DeviceId, Map<Integer, Long>> blocks = new HashMap<>();
 
-    private volatile Optional<ClusterSchemas.Copying> current = Optional.empty();
+    private volatile Optional<Schemas.Copying> current = Optional.empty();
     private volatile boolean isStopped;
 
     public RebuildMeter(
@@ -70,7 +71,7 @@ public final class RebuildMeter {
     }
 
     /** Empty while no replica is missing on a node that is up. Thread-safe. */
-    public Optional<ClusterSchemas.Copying> current() {
+    public Optional<Schemas.Copying> current() {
         return current;
     }
 
@@ -116,7 +117,7 @@ public final class RebuildMeter {
         return missing;
     }
 
-    private ClusterSchemas.Copying estimate(ControlState state) {
+    private Schemas.Copying estimate(ControlState state) {
         Map<Integer, Long> replicaBytes = replicaBytesByPool(state);
         int replicas = 0;
         long total = 0;
@@ -133,7 +134,7 @@ public final class RebuildMeter {
         Sample last = samples.getLast();
         double seconds = Math.max(1, (last.nanos - first.nanos) / 1e9);
         long rate = (long) ((last.copiedBytes - first.copiedBytes) / seconds);
-        return ClusterSchemas.Copying.of(replicas, total, bytesLeft, rate);
+        return CopyingViews.estimate(replicas, total, bytesLeft, rate);
     }
 
     private Map<Integer, Long> replicaBytesByPool(ControlState state) {

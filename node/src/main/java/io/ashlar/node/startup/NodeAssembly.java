@@ -1,7 +1,7 @@
 package io.ashlar.node.startup;
 
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Clock;
@@ -853,7 +853,7 @@ public final class NodeAssembly implements AutoCloseable {
         }
 
         @Override
-        public Optional<ClusterSchemas.Copying> copying() {
+        public Optional<Schemas.Copying> copying() {
             return rebuilds.current();
         }
 

@@ -1,6 +1,6 @@
 package io.ashlar.node.startup;
 
-import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
 import io.ashlar.control.checks.LocalChecks;

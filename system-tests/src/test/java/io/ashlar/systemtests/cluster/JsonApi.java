@@ -1,21 +1,22 @@
 package io.ashlar.systemtests.cluster;
 
+import io.ashlar.api.ApiClient;
+import io.ashlar.api.Request;
+import io.ashlar.api.Response;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A client of an HTTP API with JSON. An error status is thrown as an {@link IOException}.
  *
- * @param headers names and values in turn
+ * @param base the URL that paths are appended to
  */
-public record JsonApi(HttpClient http, String base, List<String> headers) {
+public record JsonApi(ApiClient client, String base, Map<String, String> headers) {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     public JsonNode get(String path) throws IOException, InterruptedException {
@@ -35,18 +36,10 @@ public record JsonApi(HttpClient http, String base, List<String> headers) {
      */
     public JsonNode send(String method, String path, Object body)
             throws IOException, InterruptedException {
-        String json = body == null ? "" : JsonMapper.shared().writeValueAsString(body);
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(base + path))
-                        .timeout(TIMEOUT)
-                        .headers(headers.toArray(String[]::new))
-                        .header("Content-Type", "application/json")
-                        .method(method, HttpRequest.BodyPublishers.ofString(json))
-                        .build();
-        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-        if (response.statusCode() / 100 != 2) {
+        var request = new Request(method, path, body, TIMEOUT); headers.forEach(request::header);
+Response response = client.send(URI.create(base), request); if (!response.isSuccess()) {
             throw new IOException(
-                    "%s %s: %d %s".formatted(method, path, response.statusCode(), response.body()));
+                    "%s %s: %d %s".formatted(method, path, response.status(), new String(response.body(), StandardCharsets.UTF_8)));
         }
         return JsonMapper.shared().readTree(response.body());
     }

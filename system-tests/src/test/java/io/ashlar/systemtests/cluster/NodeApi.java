@@ -1,10 +1,11 @@
 package io.ashlar.systemtests.cluster;
 
+import io.ashlar.api.ApiClient;
+import io.ashlar.api.Request;
+import io.ashlar.api.Response;
+import io.ashlar.api.TlsContexts;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -26,17 +28,17 @@ public final class NodeApi {
     private static final Pattern SAMPLE =
             Pattern.compile("(?m)^([a-zA-Z_:][\\w:]*(?:\\{[^}]*})?) ([-+.\\deENaInf]+)$");
 
-    private final HttpClient http;
+    private final ApiClient client;
     private final String token;
     private final URI base;
 
     public NodeApi(URI base) {
-        this(base, HttpClient.newBuilder(), "");
+        this(base, TlsContexts.none(), "");
     }
 
-    private NodeApi(URI base, HttpClient.Builder client, String token) {
+    private NodeApi(URI base, SSLContext tls, String token) {
         this.base = base;
-        this.http = client.connectTimeout(TIMEOUT).build();
+        this.client = new ApiClient(tls, TIMEOUT);
         this.token = token;
     }
 
@@ -46,7 +48,7 @@ public final class NodeApi {
         try {
             return new NodeApi(
                     base,
-                    HttpsClients.trusting(login.path("ca").asString()),
+                    TlsContexts.trusting(login.path("ca").asString().getBytes(StandardCharsets.US_ASCII)),
                     login.path("token").asString());
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException(loginFile + " has no CA", e);
@@ -87,11 +89,7 @@ public final class NodeApi {
     /** Any change, as {@code docs/api.md} lists them. */
     public JsonNode change(String method, String path, String body)
             throws IOException, InterruptedException {
-        HttpRequest.Builder request =
-                request(path)
-                        .header("Content-Type", "application/json")
-                        .method(method, HttpRequest.BodyPublishers.ofString(body));
-        return MAPPER.readTree(send(request.build()));
+        return MAPPER.readTree(text(method, path, body.isEmpty() ? null : MAPPER.readTree(body)));
     }
 
     public JsonNode node(int node) throws IOException, InterruptedException {
@@ -154,7 +152,7 @@ public final class NodeApi {
     /** Samples of the Prometheus page, by name and labels. */
     public Map<String, Double> metrics() throws IOException, InterruptedException {
         Map<String, Double> samples = new LinkedHashMap<>();
-        Matcher matcher = SAMPLE.matcher(text("/metrics"));
+        Matcher matcher = SAMPLE.matcher(text("GET", "/metrics", null));
         while (matcher.find()) {
             samples.put(matcher.group(1), parse(matcher.group(2)));
         }
@@ -183,39 +181,22 @@ public final class NodeApi {
 
     /** Any question, as {@code docs/api.md} lists them. */
     public JsonNode get(String path) throws IOException, InterruptedException {
-        return MAPPER.readTree(text(path));
+        return MAPPER.readTree(text("GET", path, null));
     }
 
     /** The body of a binary response; empty if it has none. */
     byte[] bytes(String path) throws IOException, InterruptedException {
-        HttpResponse<byte[]> response =
-                http.send(request(path).build(), HttpResponse.BodyHandlers.ofByteArray());
-        if (response.statusCode() / 100 != 2) {
-            throw failure(response, new String(response.body(), StandardCharsets.UTF_8));
-        }
-        return response.body();
-    }
+ return body(send("GET", path, null)); }
 
-    private static IOException failure(HttpResponse<?> response, String body) {
-        return new IOException(
-                "%s answered %d: %s".formatted(response.uri(), response.statusCode(), body));
-    }
+ private String text(String method, String path, JsonNode body) throws IOException, InterruptedException {
+  Response response = send(method, path, body);
+  Seen.note(method + " " + response.uri(), new String(response.body(), StandardCharsets.UTF_8));
+  return new String(body(response), StandardCharsets.UTF_8); }
 
-    private String text(String path) throws IOException, InterruptedException {
-        return send(request(path).build());
-    }
+ private Response send(String method, String path, JsonNode body) throws IOException, InterruptedException {
+  return client.send(base, new Request(method, path, body, TIMEOUT).token(token)); }
 
-    private HttpRequest.Builder request(String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(path)).timeout(TIMEOUT);
-        return token.isEmpty() ? request : request.header("Authorization", "Bearer " + token);
-    }
-
-    private String send(HttpRequest request) throws IOException, InterruptedException {
-        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-        Seen.note(request.method() + " " + request.uri(), response.body());
-        if (response.statusCode() / 100 != 2) {
-            throw failure(response, response.body());
-        }
-        return response.body();
-    }
+ private static byte[] body(Response response) throws IOException {
+  if (!response.isSuccess()) { throw new IOException("%s answered %d: %s".formatted(response.uri(), response.status(), new String(response.body(), StandardCharsets.UTF_8))); }
+  return response.body(); }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.systemtests.cluster;
 
+import io.ashlar.api.ApiClient;
+import io.ashlar.api.TlsContexts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,9 +71,9 @@ public final class SecureCluster implements AutoCloseable {
 
     public JsonApi api(int node, String token) throws IOException, GeneralSecurityException {
         return new JsonApi(
-                HttpsClients.trusting(Files.readString(caFile())).build(),
+                new ApiClient(TlsContexts.trusting(Files.readAllBytes(caFile())), Duration.ofSeconds(30)),
                 nodes.apiUrl(node).replace("http:", "https:") + "/v1",
-                List.of("Authorization", "Bearer " + token));
+                Map.of("Authorization", "Bearer " + token));
     }
 
     /** Keeps the nodes' logs beside the cluster's directory, and deletes the rest. */

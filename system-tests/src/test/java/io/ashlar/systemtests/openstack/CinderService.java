@@ -1,12 +1,13 @@
 package io.ashlar.systemtests.openstack;
 
+import io.ashlar.api.ApiClient;
+import io.ashlar.api.TlsContexts;
 import io.ashlar.systemtests.cluster.JsonApi;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +25,7 @@ final class CinderService implements AutoCloseable {
     private static final String PROJECT = "0123456789abcdef0123456789abcdef";
 
     /** Without Keystone's token check, Cinder takes the caller's identity from these headers. */
-    private static final List<String> HEADERS =
-            List.of(
+    private static final Map<String, String> HEADERS = Map.of(
                     "OpenStack-API-Version", "volume 3.69",
                     "X-User-Id", "nova",
                     "X-Project-Id", PROJECT,
@@ -145,7 +145,7 @@ final class CinderService implements AutoCloseable {
             command.add("--config-file=" + file);
         }
         process = Program.start(environment(), command, directory.resolve("cinder.out"), logFile());
-        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        var http = new ApiClient(TlsContexts.none(), Duration.ofSeconds(30));
         var api = new JsonApi(http, "http://127.0.0.1:%d/v3/%s".formatted(port, PROJECT), HEADERS);
         Waiting.until(
                 "Cinder's API answers",

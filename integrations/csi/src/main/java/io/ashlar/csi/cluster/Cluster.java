@@ -1,12 +1,6 @@
 package io.ashlar.csi.cluster;
 
-import io.ashlar.api.AccessSchemas;
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.HostSchemas;
-import io.ashlar.api.NodeSchemas;
-import io.ashlar.api.ProjectSchemas;
-import io.ashlar.api.SnapshotSchemas;
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.csi.model.Portal;
 import io.ashlar.csi.model.Protocol;
 import io.ashlar.csi.model.SnapshotId;
@@ -28,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  * repeat. Thread-safe.
  */
 public final class Cluster {
-    private final ApiClient api;
+    private final FailoverClient api;
 
     /** They never change, and the status that has them also lists every volume. */
     private final Map<Protocol, String> targetNames = new ConcurrentHashMap<>();
 
-    public Cluster(ApiClient api) {
+    public Cluster(FailoverClient api) {
         this.api = api;
     }
 
@@ -53,7 +47,7 @@ public final class Cluster {
      * The token's project. Fails for a token without one, which could reach other tenants' volumes.
      */
     public String project() {
-        String project = api.get("/v1/identity").as(AccessSchemas.Identity.class).project();
+        String project = api.get("/v1/identity").as(Schemas.Identity.class).project();
         if (project == null) {
             throw CsiException.failedPrecondition(
                     "the driver's token belongs to no project; create one with 'ashlar token create csi --role operator --project PROJECT'");
@@ -66,15 +60,15 @@ public final class Cluster {
      * cluster.
      */
     public long availableBytes(String pool) {
-        int replicas = api.get("/v1/pools/" + pool).as(VolumeSchemas.Pool.class).replicas();
-        var project = api.get("/v1/projects/" + project()).as(ProjectSchemas.Project.class);
+        int replicas = api.get("/v1/pools/" + pool).as(Schemas.Pool.class).replicas();
+        var project = api.get("/v1/projects/" + project()).as(Schemas.Project.class);
         Long quota = project.quotas().bytes();
         long total = quota != null ? quota : status().space().capacityBytes() / replicas;
         return Math.max(0, total - project.used().bytes());
     }
 
-    private ClusterSchemas.Status status() {
-        return api.get("/v1/status").as(ClusterSchemas.Status.class);
+    private Schemas.Status status() {
+        return api.get("/v1/status").as(Schemas.Status.class);
     }
 
     public String targetName(Protocol protocol) {
@@ -92,9 +86,9 @@ public final class Cluster {
 
     /** Includes those of nodes that are down, at the end. */
     public List<Portal> portals(Protocol protocol) {
-        return Arrays.stream(api.get("/v1/nodes").as(NodeSchemas.Node[].class))
+        return Arrays.stream(api.get("/v1/nodes").as(Schemas.Node[].class))
                 .sorted(Comparator.comparing(node -> !node.up()))
-                .map(NodeSchemas.Node::addresses)
+                .map(Schemas.Node::addresses)
                 .flatMap(each ->
                         (protocol == Protocol.ISCSI ? each.iscsiPortals() : each.nvmePortals())
                                 .stream())
@@ -102,46 +96,46 @@ public final class Cluster {
                 .toList();
     }
 
-    public VolumeSchemas.Volume volume(UUID volume) {
-        return api.get(path(volume)).as(VolumeSchemas.Volume.class);
+    public Schemas.Volume volume(UUID volume) {
+        return api.get(path(volume)).as(Schemas.Volume.class);
     }
 
-    public Optional<VolumeSchemas.Volume> volumeNamed(String name) {
-        return ifFound(() -> api.get("/v1/volumes/" + name).as(VolumeSchemas.Volume.class));
+    public Optional<Schemas.Volume> volumeNamed(String name) {
+        return ifFound(() -> api.get("/v1/volumes/" + name).as(Schemas.Volume.class));
     }
 
-    public Page<VolumeSchemas.Volume> volumes(int entriesMax, String token) {
+    public Page<Schemas.Volume> volumes(int entriesMax, String token) {
         return Page.of(
                 api.get("/v1/volumes?" + Page.query(entriesMax, token)),
-                VolumeSchemas.Volume[].class);
+                Schemas.Volume[].class);
     }
 
     /**
      * @param fields of the API's request, including the name and the size
      */
-    public VolumeSchemas.Volume createVolume(Map<String, Object> fields) {
+    public Schemas.Volume createVolume(Map<String, Object> fields) {
         return create("/v1/volumes", fields);
     }
 
-    public VolumeSchemas.Volume cloneVolume(UUID source, Map<String, Object> fields) {
+    public Schemas.Volume cloneVolume(UUID source, Map<String, Object> fields) {
         return create(path(source) + "/clone", fields);
     }
 
-    public VolumeSchemas.Volume cloneSnapshot(SnapshotId source, Map<String, Object> fields) {
+    public Schemas.Volume cloneSnapshot(SnapshotId source, Map<String, Object> fields) {
         return create(path(source) + "/clone", fields);
     }
 
     /**
      * The volume that cloning would create. This also works if the snapshot's volume is deleted.
      */
-    public VolumeSchemas.Volume previewClone(SnapshotId source, String name) {
+    public Schemas.Volume previewClone(SnapshotId source, String name) {
         return create(path(source) + "/clone?dryRun=true", Map.of("name", name));
     }
 
-    private VolumeSchemas.Volume create(String path, Map<String, Object> fields) {
+    private Schemas.Volume create(String path, Map<String, Object> fields) {
         Map<String, Object> body = new TreeMap<>(fields);
         body.put("existOk", true);
-        return api.request("POST", path, body).as(VolumeSchemas.Volume.class);
+        return api.request("POST", path, body).as(Schemas.Volume.class);
     }
 
     /** Deletes an unmapped volume permanently. Its snapshots and clones keep their data. */
@@ -153,7 +147,7 @@ public final class Cluster {
         api.request("PATCH", path(volume), Map.of("bytes", bytes));
     }
 
-    public void setQos(UUID volume, VolumeSchemas.Qos limits) {
+    public void setQos(UUID volume, Schemas.Qos limits) {
         boolean isUnlimited = limits.iops() == null && limits.bytesPerSecond() == null;
         api.request(
                 isUnlimited ? "DELETE" : "PUT", path(volume) + "/qos", isUnlimited ? null : limits);
@@ -164,7 +158,7 @@ public final class Cluster {
         for (Long offset = 0L; offset != null; ) {
             var part =
                     api.get(path(volume) + "/space?offset=" + offset)
-                            .as(SnapshotSchemas.SpacePart.class);
+                            .as(Schemas.SpacePart.class);
             if (part.bytes() > 0) {
                 return false;
             }
@@ -173,28 +167,28 @@ public final class Cluster {
         return true;
     }
 
-    public SnapshotSchemas.Snapshot snapshot(SnapshotId id) {
-        return api.get(path(id)).as(SnapshotSchemas.Snapshot.class);
+    public Schemas.Snapshot snapshot(SnapshotId id) {
+        return api.get(path(id)).as(Schemas.Snapshot.class);
     }
 
-    public List<SnapshotSchemas.Snapshot> snapshotsNamed(String name) {
-        return List.of(api.get("/v1/snapshots?name=" + name).as(SnapshotSchemas.Snapshot[].class));
+    public List<Schemas.Snapshot> snapshotsNamed(String name) {
+        return List.of(api.get("/v1/snapshots?name=" + name).as(Schemas.Snapshot[].class));
     }
 
     /**
      * @param volume null for all volumes
      */
-    public Page<SnapshotSchemas.Snapshot> snapshots(
+    public Page<Schemas.Snapshot> snapshots(
             @Nullable UUID volume, int entriesMax, String token) {
         String filter = volume == null ? "" : "&volume=id:" + volume;
         return Page.of(
                 api.get("/v1/snapshots?" + Page.query(entriesMax, token) + filter),
-                SnapshotSchemas.Snapshot[].class);
+                Schemas.Snapshot[].class);
     }
 
-    public SnapshotSchemas.Snapshot createSnapshot(UUID volume, String name) {
+    public Schemas.Snapshot createSnapshot(UUID volume, String name) {
         var body = Map.of("volumes", List.of("id:" + volume), "name", name, "existOk", true);
-        return api.request("POST", "/v1/snapshots", body).as(SnapshotSchemas.Snapshot[].class)[0];
+        return api.request("POST", "/v1/snapshots", body).as(Schemas.Snapshot[].class)[0];
     }
 
     /** Its clones keep their data. */
@@ -203,17 +197,17 @@ public final class Cluster {
     }
 
     /** Creates the host if it does not exist. */
-    public HostSchemas.Host ensureHost(String initiator) {
+    public Schemas.Host ensureHost(String initiator) {
         return ifFound(() -> api.get("/v1/hosts/" + initiator))
                 .orElseGet(() -> api.request("POST", "/v1/hosts", Map.of("name", initiator)))
-                .as(HostSchemas.Host.class);
+                .as(Schemas.Host.class);
     }
 
     /** Returns the LUN, which is none that the host has lost recently. */
     public int map(UUID volume, String host, boolean isReadOnly, boolean isExclusive) {
         var body = Map.of("readOnly", isReadOnly, "exclusive", isExclusive, "avoidLunReuse", true);
         return api.request("PUT", mappingPath(volume, host), body)
-                .as(HostSchemas.Mapping.class)
+                .as(Schemas.Mapping.class)
                 .lun();
     }
 

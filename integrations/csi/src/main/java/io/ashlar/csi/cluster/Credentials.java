@@ -1,22 +1,15 @@
 package io.ashlar.csi.cluster;
 
-import io.ashlar.api.PlainHttp;
+import io.ashlar.api.ApiClient;
+import io.ashlar.api.TlsContexts;
 import io.ashlar.csi.rpc.CsiException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Arrays;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * The token and the CA. Their files are read for every request, so a changed Secret needs no
@@ -29,7 +22,7 @@ public final class Credentials {
     private final Path caFile;
     private final Path tokenFile;
     private byte[] trusted;
-    private HttpClient client;
+    private ApiClient client;
 
     /** Fails if a file is unusable. */
     public Credentials(Path caFile, Path tokenFile) {
@@ -50,7 +43,7 @@ public final class Credentials {
         return token;
     }
 
-    synchronized HttpClient client() {
+    synchronized ApiClient client() {
         byte[] current = read(caFile);
         if (!Arrays.equals(current, trusted)) {
             client = trusting(current);
@@ -59,23 +52,9 @@ public final class Credentials {
         return client;
     }
 
-    private HttpClient trusting(byte[] pem) {
+    private ApiClient trusting(byte[] pem) {
         try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (Certificate each :
-                    CertificateFactory.getInstance("X.509")
-                            .generateCertificates(new ByteArrayInputStream(pem))) {
-                store.setCertificateEntry("ca" + store.size(), each);
-            }
-            if (store.size() == 0) {
-                throw new CertificateException("the file is empty");
-            }
-            var trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init(store);
-            SSLContext tls = SSLContext.getInstance("TLS");
-            tls.init(null, trust.getTrustManagers(), null);
-            return PlainHttp.client(CONNECT_TIMEOUT).sslContext(tls).build();
+            return new ApiClient(TlsContexts.trusting(pem), CONNECT_TIMEOUT);
         } catch (GeneralSecurityException | IOException e) {
             throw CsiException.failedPrecondition(
                     "%s holds no certificate (%s); use a node's tls/ca.crt", caFile, e);

@@ -1,5 +1,6 @@
 package io.ashlar.csi.cluster;
 
+import io.ashlar.api.Response;
 import io.ashlar.csi.rpc.CsiException;
 import io.grpc.Status.Code;
 import java.util.List;
@@ -30,8 +31,8 @@ public record Page<T>(List<T> items, String nextToken) {
         return "limit=" + limit + (token.isEmpty() ? "" : "&" + token);
     }
 
-    static <T> Page<T> of(ApiClient.Response response, Class<T[]> type) {
-        Matcher cursor = CURSOR.matcher(response.link());
+    static <T> Page<T> of(Response response, Class<T[]> type) {
+        Matcher cursor = CURSOR.matcher(response.header("Link"));
         return new Page<>(List.of(response.as(type)), cursor.find() ? cursor.group() : "");
     }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.csi.controller;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.csi.model.Ids;
 import io.ashlar.csi.model.Protocol;
 import io.ashlar.csi.rpc.CsiException;
@@ -91,7 +91,7 @@ record ClassParameters(
     }
 
     /** The keys of the properties that the volume has another value for. */
-    List<String> differences(VolumeSchemas.Volume volume) {
+    List<String> differences(Schemas.Volume volume) {
         Map<String, Object> actual =
                 Map.of(
                         POOL, volume.pool(),

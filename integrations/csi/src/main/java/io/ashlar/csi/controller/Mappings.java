@@ -1,6 +1,6 @@
 package io.ashlar.csi.controller;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.csi.cluster.Cluster;
 import io.ashlar.csi.model.Access;
 import io.ashlar.csi.model.Attachment;
@@ -29,7 +29,7 @@ final class Mappings {
         this.cluster = cluster;
     }
 
-    static List<NodeId> nodesOf(VolumeSchemas.Volume volume, String project) {
+    static List<NodeId> nodesOf(Schemas.Volume volume, String project) {
         return volume.mappings().stream()
                 .flatMap(mapping -> NodeId.ofInitiator(mapping.host(), project).stream())
                 .distinct()

@@ -1,6 +1,6 @@
 package io.ashlar.csi.controller;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.ByteSize;
 import io.ashlar.csi.rpc.CsiException;
 import java.util.HashMap;
@@ -54,9 +54,9 @@ record QosChange(Map<String, Long> values) {
     /**
      * @param current null if there are no limits
      */
-    VolumeSchemas.Qos applyTo(VolumeSchemas.@Nullable Qos current) {
-        var base = current == null ? new VolumeSchemas.Qos(null, null, null) : current;
-        return new VolumeSchemas.Qos(
+    Schemas.Qos applyTo(Schemas.@Nullable Qos current) {
+        var base = current == null ? new Schemas.Qos(null, null, null) : current;
+        return new Schemas.Qos(
                 value(IOPS, base.iops()),
                 value(BANDWIDTH, base.bytesPerSecond()),
                 value(BURST, base.burstSeconds()));

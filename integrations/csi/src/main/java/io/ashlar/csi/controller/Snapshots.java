@@ -1,7 +1,7 @@
 package io.ashlar.csi.controller;
 
 import com.google.protobuf.Timestamp;
-import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.csi.cluster.Cluster;
 import io.ashlar.csi.cluster.Page;
 import io.ashlar.csi.model.Ids;
@@ -35,7 +35,7 @@ final class Snapshots {
         ClassParameters.requireKnown(request.getParametersMap(), List.of());
         UUID volume = Ids.volume(request.getSourceVolumeId());
         // Names are unique for each volume in the cluster, but for all volumes in CSI.
-        List<SnapshotSchemas.Snapshot> named = cluster.snapshotsNamed(name);
+        List<Schemas.Snapshot> named = cluster.snapshotsNamed(name);
         if (!named.isEmpty()
                 && named.stream().noneMatch(each -> volume.equals(each.volumeIdentity()))) {
             throw new CsiException(
@@ -63,14 +63,14 @@ final class Snapshots {
     ListSnapshotsResponse list(ListSnapshotsRequest request) {
         var page = Cluster.ifFound(() -> page(request)).orElse(new Page<>(List.of(), ""));
         var response = ListSnapshotsResponse.newBuilder().setNextToken(page.nextToken());
-        for (SnapshotSchemas.Snapshot snapshot : page.items()) {
+        for (Schemas.Snapshot snapshot : page.items()) {
             response.addEntries(
                     ListSnapshotsResponse.Entry.newBuilder().setSnapshot(describe(snapshot)));
         }
         return response.build();
     }
 
-    private Page<SnapshotSchemas.Snapshot> page(ListSnapshotsRequest request) {
+    private Page<Schemas.Snapshot> page(ListSnapshotsRequest request) {
         UUID volume =
                 request.getSourceVolumeId().isEmpty()
                         ? null
@@ -83,7 +83,7 @@ final class Snapshots {
         return new Page<>(isOfVolume ? List.of(cluster.snapshot(id)) : List.of(), "");
     }
 
-    private static Snapshot describe(SnapshotSchemas.Snapshot snapshot) {
+    private static Snapshot describe(Schemas.Snapshot snapshot) {
         UUID volume = Objects.requireNonNull(snapshot.volumeIdentity());
         Instant created = Instant.parse(snapshot.created());
         return Snapshot.newBuilder()

@@ -1,6 +1,6 @@
 package io.ashlar.csi.controller;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.csi.cluster.Cluster;
 import io.ashlar.csi.model.Access;
 import io.ashlar.csi.model.Ids;
@@ -51,7 +51,7 @@ final class VolumeCreation {
     }
 
     CreateVolumeResponse run() {
-        VolumeSchemas.Volume volume =
+        Schemas.Volume volume =
                 cluster.volumeNamed(name).map(this::requireCompatible).orElseGet(this::create);
         if (!parameters.qos().values().isEmpty() || volume.qos() != null) {
             cluster.setQos(volume.identity(), parameters.qos().applyTo(null));
@@ -66,7 +66,7 @@ final class VolumeCreation {
     }
 
     /** Does not look at the source, which may have been deleted since the first call. */
-    private VolumeSchemas.Volume requireCompatible(VolumeSchemas.Volume existing) {
+    private Schemas.Volume requireCompatible(Schemas.Volume existing) {
         List<String> differences = new ArrayList<>(parameters.differences(existing));
         if (!range.contains(existing.bytes()) || existing.bytes() < bytesMin) {
             differences.add("size");
@@ -92,7 +92,7 @@ final class VolumeCreation {
         };
     }
 
-    private VolumeSchemas.Volume create() {
+    private Schemas.Volume create() {
         return switch (source.getTypeCase()) {
             case SNAPSHOT ->
                     cluster.cloneSnapshot(
@@ -105,7 +105,7 @@ final class VolumeCreation {
         };
     }
 
-    private VolumeSchemas.Volume createEmpty() {
+    private Schemas.Volume createEmpty() {
         Map<String, Object> fields = new HashMap<>(parameters.properties());
         fields.putAll(fields(range.orDefault().choose(bytesMin)));
         return Cluster.ifFound(() -> cluster.createVolume(fields))
@@ -115,7 +115,7 @@ final class VolumeCreation {
                                 parameters.pool()));
     }
 
-    private Map<String, Object> cloneFields(VolumeSchemas.Volume original) {
+    private Map<String, Object> cloneFields(Schemas.Volume original) {
         List<String> differences = parameters.differences(original);
         if (!differences.isEmpty()) {
             throw CsiException.invalid(

@@ -1,6 +1,6 @@
 package io.ashlar.csi.controller;
 
-import io.ashlar.api.VolumeSchemas;
+import io.ashlar.api.Schemas;
 import io.ashlar.csi.cluster.Cluster;
 import io.ashlar.csi.model.Access;
 import io.ashlar.csi.model.Ids;
@@ -29,7 +29,7 @@ final class Volumes {
         this.cluster = cluster;
     }
 
-    static Volume.Builder describe(VolumeSchemas.Volume volume) {
+    static Volume.Builder describe(Schemas.Volume volume) {
         return Volume.newBuilder()
                 .setVolumeId(volume.identity().toString())
                 .setCapacityBytes(volume.bytes());
@@ -45,7 +45,7 @@ final class Volumes {
             throw CsiException.invalid("capacity_range is missing");
         }
         SizeRange range = SizeRange.of(request.getCapacityRange());
-        VolumeSchemas.Volume volume = cluster.volume(Ids.volume(request.getVolumeId()));
+        Schemas.Volume volume = cluster.volume(Ids.volume(request.getVolumeId()));
         long bytes = range.choose(volume.bytes());
         if (bytes > volume.bytes()) {
             cluster.grow(volume.identity(), bytes);
@@ -60,7 +60,7 @@ final class Volumes {
     ControllerModifyVolumeResponse modify(ControllerModifyVolumeRequest request) {
         ClassParameters.requireKnown(request.getAttributesMap(), QosChange.KEYS);
         QosChange change = QosChange.in(request.getAttributesMap());
-        VolumeSchemas.Volume volume = cluster.volume(Ids.volume(request.getVolumeId()));
+        Schemas.Volume volume = cluster.volume(Ids.volume(request.getVolumeId()));
         cluster.setQos(volume.identity(), change.applyTo(volume.qos()));
         return ControllerModifyVolumeResponse.getDefaultInstance();
     }
@@ -69,7 +69,7 @@ final class Volumes {
         if (request.getVolumeCapabilitiesCount() == 0) {
             throw CsiException.invalid("volume_capabilities is missing");
         }
-        VolumeSchemas.Volume volume = cluster.volume(Ids.volume(request.getVolumeId()));
+        Schemas.Volume volume = cluster.volume(Ids.volume(request.getVolumeId()));
         var response = ValidateVolumeCapabilitiesResponse.newBuilder();
         List<String> differences;
         try {
@@ -96,7 +96,7 @@ final class Volumes {
         String project = cluster.project();
         var page = cluster.volumes(request.getMaxEntries(), request.getStartingToken());
         var response = ListVolumesResponse.newBuilder().setNextToken(page.nextToken());
-        for (VolumeSchemas.Volume volume : page.items()) {
+        for (Schemas.Volume volume : page.items()) {
             var status = ListVolumesResponse.VolumeStatus.newBuilder();
             Mappings.nodesOf(volume, project)
                     .forEach(node -> status.addPublishedNodeIds(node.toString()));

@@ -1,11 +1,13 @@
-# The contract of the administration interface. ContractTest holds it against the routes and the
-# records of the *Schemas, the one in cli against the verbs of the ashlar command.
+# The contract of the administration API. The build generates the records in Schemas from it. ContractTest
+# in http compares it with the routes, the one in cli with the verbs of the ashlar command.
 #
 # x-ashlar-verbs names the verbs that use an operation; none use what is for programs alone.
 # x-ashlar-audit describes a change in the audit log; {name} is a path parameter or a field of the body.
 # x-ashlar-role is the least role that may use it on a secure cluster; the node enforces this field.
 # x-ashlar-projects: true admits tokens that are limited to a project. The handler then sees only that
 # project's part of the control state, and must filter whatever else it reads; see ProjectIsolationTest.
+# x-ashlar-secret: true keeps a schema's values out of logs.
+# x-ashlar-keys is the type of a map's keys, Integer or UUID, if they are not free text.
 openapi: 3.1.0
 info:
   title: Ashlar
@@ -2801,7 +2803,7 @@ components:
         capacityBytes: {type: integer, format: int64}
         usedBytes: {type: integer, format: int64}
         availableBytes: {type: integer, format: int64, description: 'What hosts can still write, without the reserves'}
-        blocks: {type: object, additionalProperties: {type: integer, format: int64}, description: Approximate number of blocks per pool}
+        blocks: {type: object, x-ashlar-keys: Integer, additionalProperties: {type: integer, format: int64}, description: Approximate number of blocks per pool}
         bytesPerDay: {type: [integer, 'null'], format: int64}
         samples: {type: integer}
         seconds: {type: integer, format: int64}
@@ -3141,6 +3143,7 @@ components:
         project: {type: [string, 'null'], description: 'Limits an operator or viewer to this project; the token''s name becomes PROJECT:NAME'}
     NewToken:
       type: object
+      x-ashlar-secret: true
       required: [token, secret, caFingerprint]
       properties:
         token: {$ref: '#/components/schemas/Token'}
@@ -3187,6 +3190,7 @@ components:
         all: {type: [boolean, 'null'], description: Instead of names}
     NewJoinToken:
       type: object
+      x-ashlar-secret: true
       required: [secret, expires]
       properties:
         secret: {type: string, description: "Includes the issuing node's address and the CA's fingerprint"}
@@ -3235,6 +3239,7 @@ components:
         replace: {type: [boolean, 'null'], description: 'Accept an id that is in use, and revoke its former key'}
     Joined:
       type: object
+      x-ashlar-secret: true
       required: [certificate, caCertificate, caKey]
       properties:
         certificate: {type: string, description: In PEM}
@@ -3243,6 +3248,7 @@ components:
         clusterKeys: {type: [string, 'null'], description: The text of the key file}
     StreamKey:
       type: object
+      x-ashlar-secret: true
       required: [key, sealed, secret]
       properties:
         key: {type: string, description: Id of the cluster key that wraps it}
@@ -3298,7 +3304,7 @@ components:
       properties:
         running: {type: boolean}
         groups: {type: integer}
-        nodes: {type: object, additionalProperties: {$ref: '#/components/schemas/NodeScrub'}}
+        nodes: {type: object, x-ashlar-keys: Integer, additionalProperties: {$ref: '#/components/schemas/NodeScrub'}}
     Job:
       type: object
       required: [id, kind, state, done, total, unit, started, startedBy]
@@ -3502,7 +3508,7 @@ components:
         anyHostReadOnly: {type: [boolean, 'null'], description: 'True if the mapping to every host is read-only, or absent'}
         mappings: {type: array, items: {$ref: '#/components/schemas/Mapping'}}
         chunks: {type: integer, format: int64}
-        primaries: {type: object, additionalProperties: {type: integer, format: int64}, description: Number of chunks whose primary is on each node}
+        primaries: {type: object, x-ashlar-keys: Integer, additionalProperties: {type: integer, format: int64}, description: Number of chunks whose primary is on each node}
         refused: {type: [integer, 'null'], format: int64, description: Late command parts that owners refused}
         reservations: {anyOf: [{$ref: '#/components/schemas/Reservations'}, {type: 'null'}]}
         labels: {type: [object, 'null'], additionalProperties: {type: string}}
@@ -3629,6 +3635,7 @@ components:
         isCreated: {type: [boolean, 'null'], description: 'Only in the response to a change: whether the location had no repository'}
     SetBackupRepository:
       type: object
+      x-ashlar-secret: true
       additionalProperties: false
       properties:
         url: {type: [string, 'null'], description: 's3://BUCKET/PREFIX, or the absolute path of a directory that every node has mounted'}
@@ -3943,10 +3950,10 @@ components:
       required: [name, mappings]
       properties:
         name: {type: string}
-        chap: {type: [string, 'null'], enum: [NONE, ONE_WAY, MUTUAL, null]}
+        chap: {anyOf: [{$ref: '#/components/schemas/Chap'}, {type: 'null'}]}
         mappings: {type: array, items: {$ref: '#/components/schemas/Mapping'}}
         nqns: {type: [array, 'null'], items: {type: string}, description: 'Additional names, with which it connects over NVMe'}
-        dhchap: {type: [string, 'null'], enum: [NONE, ONE_WAY, MUTUAL, null], description: How it authenticates over NVMe}
+        dhchap: {anyOf: [{$ref: '#/components/schemas/Chap'}, {type: 'null'}], description: How it authenticates over NVMe}
         tls: {type: [boolean, 'null'], description: Whether it must connect over NVMe with TLS}
         fenced: {type: [boolean, 'null'], description: 'True if it has no access to any volume, or absent'}
         project: {type: [string, 'null'], description: 'Absent if it is in none, and for that project''s own tokens'}
@@ -3955,20 +3962,27 @@ components:
       additionalProperties: false
       properties:
         name: {type: [string, 'null'], description: Its initiator name}
+    Chap:
+      type: string
+      description: How a host authenticates.
+      enum: [NONE, ONE_WAY, MUTUAL]
     HostChap:
       type: object
+      x-ashlar-secret: true
       additionalProperties: false
       properties:
         secret: {type: [string, 'null'], description: The host's secret}
         mutualSecret: {type: [string, 'null'], description: "The target's secret, for mutual CHAP"}
     HostDhchap:
       type: object
+      x-ashlar-secret: true
       additionalProperties: false
       properties:
         secret: {type: [string, 'null'], description: The host's key}
         controllerSecret: {type: [string, 'null'], description: "The controller's key, for mutual authentication"}
     HostTls:
       type: object
+      x-ashlar-secret: true
       additionalProperties: false
       properties:
         secret: {type: [string, 'null'], description: The pre-shared key}
@@ -4063,6 +4077,7 @@ components:
         addresses: {type: [array, 'null'], items: {type: string}, description: 'This cluster''s API as the peer reaches it, as host:port; those of its nodes if absent'}
     PeerInvitation:
       type: object
+      x-ashlar-secret: true
       description: Lets one cluster become a peer.
       required: [secret, expires]
       properties:
@@ -4070,6 +4085,7 @@ components:
         expires: {type: string, format: date-time}
     AddPeer:
       type: object
+      x-ashlar-secret: true
       description: A request to use an invitation.
       properties:
         invitationSecret: {type: [string, 'null'], description: 'Required'}
@@ -4138,6 +4154,7 @@ components:
         totalBytes: {type: integer, format: int64}
     PeerPairing:
       type: object
+      x-ashlar-secret: true
       description: The invited cluster's request.
       properties:
         cluster: {type: [string, 'null'], format: uuid}
@@ -4170,7 +4187,7 @@ components:
       properties:
         id: {type: string, format: uuid}
         millis: {type: integer, format: int64}
-        sizes: {type: object, additionalProperties: {type: integer, format: int64}, description: 'By the key of each volume'}
+        sizes: {type: object, x-ashlar-keys: UUID, additionalProperties: {type: integer, format: int64}, description: 'By the key of each volume'}
         abandoned: {type: boolean, description: 'Whether a resync took it'}
     PeerReport:
       type: object
@@ -4201,8 +4218,8 @@ components:
         scheduled: {type: array, items: {type: string, format: uuid}, description: 'The keys of those in a snapshot schedule'}
         warning: {type: string, description: 'May be empty'}
         snapshots: {type: boolean, description: 'Whether users'' snapshots are mirrored'}
-        snapshotDigests: {type: object, additionalProperties: {type: string, format: uuid}, description: 'By key, a hash of the list of snapshots, if it offers them'}
-        layers: {type: object, additionalProperties: {type: object, additionalProperties: {type: integer, format: int64}}, description: 'By point and key, the position among those snapshots'}
+        snapshotDigests: {type: object, x-ashlar-keys: UUID, additionalProperties: {type: string, format: uuid}, description: 'By key, a hash of the list of snapshots, if it offers them'}
+        layers: {type: object, x-ashlar-keys: UUID, additionalProperties: {type: object, x-ashlar-keys: UUID, additionalProperties: {type: integer, format: int64}}, description: 'By point and key, the position among those snapshots'}
     PeerAttributes:
       type: object
       description: The name, labels and limits of a volume at a point.

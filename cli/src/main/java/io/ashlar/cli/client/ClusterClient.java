@@ -1,8 +1,10 @@
 package io.ashlar.cli.client;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.PlainHttp;
+import io.ashlar.api.ApiClient;
+import io.ashlar.api.ClientJson;
+import io.ashlar.api.Request;
+import io.ashlar.api.Response;
+import io.ashlar.api.TlsContexts;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.Reason;
 import io.ashlar.common.TrustedCas;
@@ -11,14 +13,9 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +27,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.type.TypeReference;
-import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -38,7 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
  * The CLI's client for the admin API. Given several nodes, it tries them in order until one replies
  * and has a leader. Every change has an idempotency key, so it is safe to retry on the next node.
  */
-public final class ApiClient {
+public final class ClusterClient {
     /** The API addresses of a development cluster. */
     public static final String DEFAULT_URLS =
             "http://127.0.0.1:7480,http://127.0.0.2:7480,http://127.0.0.3:7480";
@@ -57,23 +54,16 @@ public final class ApiClient {
     private static final String USER =
             System.getProperty("user.name", "").replaceAll("[^!-~]", "?");
 
-    /** Tolerant of fields that a newer node adds. */
-    private static final JsonMapper MAPPER =
-            JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
-    /** Leaves out unused fields, which a node of an older build would refuse as unknown. */
-    private static final JsonMapper REQUESTS =
-            JsonMapper.builder()
-                    .changeDefaultPropertyInclusion(
-                            inclusion -> inclusion.withValueInclusion(JsonInclude.Include.NON_NULL))
-                    .build();
+
+
 
     private final List<URI> nodes;
-    private final HttpClient client;
+    private final ApiClient client;
     private final String token;
 
     /** A client of an open cluster. */
-    public ApiClient(String urls) {
+    public ClusterClient(String urls) {
         this(urls, Optional.empty());
     }
 
@@ -82,7 +72,7 @@ public final class ApiClient {
      *
      * @param urls separated by commas; with credentials, an address without a scheme means HTTPS
      */
-    public ApiClient(String urls, Optional<Credentials> credentials) {
+    public ClusterClient(String urls, Optional<Credentials> credentials) {
         List<URI> parsed = new ArrayList<>();
         for (String text : urls.split(",", -1)) {
             if (!text.isBlank()) {
@@ -94,16 +84,9 @@ public final class ApiClient {
         }
         nodes = List.copyOf(parsed);
         token = credentials.map(Credentials::token).orElse("");
-        HttpClient.Builder builder = PlainHttp.client(CONNECT_TIMEOUT);
-        if (nodes.stream().anyMatch(node -> node.getScheme().equals("https"))) {
-            builder.connectTimeout(HANDSHAKE_TIMEOUT)
-                    .sslContext(
-                            credentials
-                                    .flatMap(Credentials::trust)
-                                    .map(ClusterTrust::context)
-                                    .orElseGet(ApiClient::publicCas));
-        }
-        client = builder.build();
+        client = nodes.stream().anyMatch(node -> node.getScheme().equals("https"))
+ ? new ApiClient(credentials.flatMap(Credentials::trust).map(ClusterTrust::context).orElseGet(ClusterClient::publicCas), HANDSHAKE_TIMEOUT)
+ : new ApiClient(TlsContexts.none(), CONNECT_TIMEOUT);
     }
 
     private static SSLContext publicCas() {
@@ -158,21 +141,25 @@ public final class ApiClient {
     }
 
     public <T> T get(String path, Class<T> type) {
-        return convert(get(path), MAPPER.constructType(type));
+        return convert(get(path), type);
     }
 
     public <T> T get(String path, TypeReference<T> type) {
-        return convert(get(path), MAPPER.constructType(type));
+        return convert(get(path), ClientJson.MAPPER.constructType(type));
     }
 
     /** Sends a change, and converts the response. */
     public <T> T post(String path, Object body, Class<T> type) {
-        return convert(change("POST", path, body), MAPPER.constructType(type));
+        return convert(change("POST", path, body), type);
     }
 
-    private static <T> T convert(JsonNode json, tools.jackson.databind.JavaType type) {
+    public static <T> T convert(JsonNode json, Class<T> type) {
+        return convert(json, ClientJson.MAPPER.constructType(type));
+    }
+
+    private static <T> T convert(JsonNode json, JavaType type) {
         try {
-            return MAPPER.treeToValue(json, type);
+            return ClientJson.MAPPER.treeToValue(json, type);
         } catch (JacksonException e) {
             throw CliException.failed(
                     "this version of 'ashlar' does not understand the node's response: "
@@ -186,71 +173,49 @@ public final class ApiClient {
     }
 
     /** A successful response to a GET, whatever its type. */
-    public HttpResponse<byte[]> download(String path) {
-        return download(path, HttpResponse.BodyHandlers.ofByteArray());
+    public Response download(String path) {
+        return sendToAny("GET", path, null, client::send);
     }
 
     /** Writes a successful response to a GET into an existing file. */
     public void download(String path, Path file) {
-        download(
-                path,
-                response ->
-                        response.statusCode() / 100 == 2
-                                ? BodySubscribers.mapping(
-                                        BodySubscribers.ofFile(
-                                                file,
-                                                StandardOpenOption.WRITE,
-                                                StandardOpenOption.TRUNCATE_EXISTING),
-                                        _ -> new byte[0])
-                                : BodySubscribers.ofByteArray());
+        sendToAny("GET", path, null, (node, request) -> client.download(node, request, file));
     }
 
-    private HttpResponse<byte[]> download(String path, HttpResponse.BodyHandler<byte[]> handler) {
-        HttpResponse<byte[]> refused = null;
+    /** Sends a change; returns the response body, if any. */
+    public JsonNode change(String method, String path, @Nullable Object body) {
+        return body(sendToAny(method, path, body, client::send));
+    }
+
+    private interface Attempt {
+        Response send(URI node, Request request) throws IOException, InterruptedException;
+    }
+
+    /** Returns a successful response. */
+    private Response sendToAny(String method, String path, @Nullable Object body, Attempt attempt) {
+        String key = UUID.randomUUID().toString();
+        Response refused = null;
+        String unanswered = null;
         String mismatch = null;
         List<String> silent = new ArrayList<>();
         for (URI node : nodes) {
             try {
-                HttpResponse<byte[]> response = send(request(node, "GET", path, null, ""), handler);
-                if (response.statusCode() / 100 == 2) {
+                Response response = send(node, request(method, path, body, key), attempt);
+                if (response.isSuccess()) {
                     return response;
                 }
-                if (response.statusCode() != STATUS_UNAVAILABLE) {
+                if (response.status() != STATUS_UNAVAILABLE) {
                     throw refusal(response);
                 }
                 refused = response;
             } catch (ConnectionFailure.Mismatch e) {
                 mismatch = Reason.of(e);
             } catch (IOException e) {
-                silent.add(node + " (" + Reason.of(e) + ")");
-            }
-        }
-        if (refused != null) {
-            throw refusal(refused);
-        }
-        throw mismatch == null ? unreachable(silent) : CliException.failed(mismatch);
-    }
-
-    /** Sends a change; returns the response body, if any. */
-    public JsonNode change(String method, String path, @Nullable Object body) {
-        String key = UUID.randomUUID().toString();
-        HttpResponse<byte[]> refused = null;
-        String unanswered = null;
-        String mismatch = null;
-        List<String> silent = new ArrayList<>();
-        for (URI node : nodes) {
-            try {
-                HttpResponse<byte[]> response = send(node, method, path, body, key);
-                if (response.statusCode() != STATUS_UNAVAILABLE) {
-                    return body(response);
+                if (method.equals("GET") || wasNotSent(e)) {
+                    silent.add(node + " (" + Reason.of(e) + ")");
+                } else {
+                    unanswered = node + " was asked and did not answer (" + Reason.of(e) + ")";
                 }
-                refused = response;
-            } catch (ConnectionFailure.Mismatch e) {
-                mismatch = Reason.of(e);
-            } catch (ConnectException | HttpConnectTimeoutException e) {
-                silent.add(node + " (" + Reason.of(e) + ")"); // nothing was sent
-            } catch (IOException e) {
-                unanswered = node + " was asked and did not answer (" + Reason.of(e) + ")";
             }
         }
         if (unanswered != null) {
@@ -259,13 +224,17 @@ public final class ApiClient {
                             + ": the change may or may not have been made; check before you retry");
         }
         if (refused != null) {
-            return body(refused); // throws with the node's message
+            throw refusal(refused);
         }
         throw mismatch == null ? unreachable(silent) : CliException.failed(mismatch);
     }
 
+    private static boolean wasNotSent(IOException e) {
+        return e instanceof ConnectException || e instanceof HttpConnectTimeoutException;
+    }
+
     /** The response, whatever its status, of the first node that accepts the connection. */
-    public HttpResponse<byte[]> once(String verb, String path, @Nullable JsonNode body) {
+    public Response once(String verb, String path, @Nullable JsonNode body) {
         String method = verb.toUpperCase(Locale.ROOT);
         if (!method.matches("GET|POST|PUT|PATCH|DELETE")) {
             throw CliException.usage(
@@ -275,19 +244,20 @@ public final class ApiClient {
             throw CliException.usage(
                     "'" + path + "' is not a URL-encoded path; write for example /v1/status");
         }
-        String key = method.equals("GET") ? "" : UUID.randomUUID().toString();
+        String key = UUID.randomUUID().toString();
         List<String> silent = new ArrayList<>();
         for (URI node : nodes) {
             try {
-                return send(node, method, path, body, key);
+                return send(node, request(method, path, body, key), client::send);
             } catch (ConnectionFailure.Mismatch e) {
                 throw CliException.failed(Reason.of(e));
-            } catch (ConnectException | HttpConnectTimeoutException e) {
-                silent.add(node + " (" + Reason.of(e) + ")");
             } catch (IOException e) {
-                throw CliException.failed(
+                if (!wasNotSent(e)) {
+                    throw CliException.failed(
                         "%s did not answer (%s): the request may or may not have taken effect"
                                 .formatted(node, Reason.of(e)));
+                }
+                silent.add(node + " (" + Reason.of(e) + ")");
             }
         }
         throw unreachable(silent);
@@ -298,62 +268,21 @@ public final class ApiClient {
     }
 
     /** One request to one node, with an optional binary body. */
-    HttpResponse<byte[]> exchange(URI node, String method, String path, byte @Nullable [] body)
-            throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node + path));
-        request.timeout(TIMEOUT);
-        if (body != null) {
-            request.header("Content-Type", "application/octet-stream");
-        }
-        request.method(
-                method,
-                body == null
-                        ? HttpRequest.BodyPublishers.noBody()
-                        : HttpRequest.BodyPublishers.ofByteArray(body));
-        return send(request);
+    Response exchange(URI node, String method, String path, byte @Nullable [] body) throws IOException {
+        return send(node, new Request(method, path, body, TIMEOUT), client::send);
     }
 
-    private HttpResponse<byte[]> send(
-            URI node, String method, String path, @Nullable Object body, String key)
-            throws IOException {
-        return send(request(node, method, path, body, key));
+    private static Request request(String method, String path, @Nullable Object body, String key) {
+        Request request = new Request(method, path, body, TIMEOUT);
+        return method.equals("GET") ? request : request.idempotencyKey(key).header("Ashlar-User", USER);
     }
 
-    private static HttpRequest.Builder request(
-            URI node, String method, String path, @Nullable Object body, String key) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node + path));
-        request.timeout(TIMEOUT);
-        if (!key.isEmpty()) {
-            request.header("Idempotency-Key", key);
-            request.header("Ashlar-User", USER);
-        }
-        if (body == null) {
-            request.method(method, HttpRequest.BodyPublishers.noBody());
-        } else {
-            request.header("Content-Type", "application/json");
-            request.method(
-                    method,
-                    HttpRequest.BodyPublishers.ofByteArray(REQUESTS.writeValueAsBytes(body)));
-        }
-        return request;
-    }
-
-    private HttpResponse<byte[]> send(HttpRequest.Builder request) throws IOException {
-        return send(request, HttpResponse.BodyHandlers.ofByteArray());
-    }
-
-    private HttpResponse<byte[]> send(
-            HttpRequest.Builder request, HttpResponse.BodyHandler<byte[]> handler)
-            throws IOException {
-        URI uri = request.build().uri();
-        if (!token.isEmpty() && uri.getScheme().equals("https")) {
-            request.header("Authorization", "Bearer " + token);
-        }
+    private Response send(URI node, Request request, Attempt attempt) throws IOException {
         try {
-            return client.send(request.build(), handler);
+            return attempt.send(node, request.token(node.getScheme().equals("https") ? token : ""));
         } catch (IOException e) {
-            URI node = URI.create(uri.getScheme() + "://" + uri.getRawAuthority());
-            Optional<String> mismatch = ConnectionFailure.mismatch(node, e);
+            URI server = URI.create(node.getScheme() + "://" + node.getRawAuthority());
+            Optional<String> mismatch = ConnectionFailure.mismatch(server, e);
             throw mismatch.isPresent() ? new ConnectionFailure.Mismatch(mismatch.get()) : e;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -362,37 +291,24 @@ public final class ApiClient {
     }
 
     /**
-     * Parses a response.
+     * Parses a response; an empty object if it is not JSON.
      *
      * @throws CliException with the node's message, for an error status
      */
-    public static JsonNode body(HttpResponse<byte[]> response) {
-        if (response.statusCode() / 100 != 2) {
+    public static JsonNode body(Response response) {
+        if (!response.isSuccess()) {
             throw refusal(response);
         }
-        return parse(response.body());
-    }
-
-    /** An empty object if it is not JSON. */
-    private static JsonNode parse(byte[] body) {
         try {
-            return body.length == 0 ? MAPPER.createObjectNode() : MAPPER.readTree(body);
+            return response.body().length == 0 ? ClientJson.MAPPER.createObjectNode() : ClientJson.MAPPER.readTree(response.body());
         } catch (JacksonException e) {
-            return MAPPER.createObjectNode();
+            return ClientJson.MAPPER.createObjectNode();
         }
     }
 
-    private static CliException refusal(HttpResponse<byte[]> response) {
-        JsonNode json = parse(response.body());
-        if (json.has("message")) {
-            ClusterSchemas.Failure failure = MAPPER.treeToValue(json, ClusterSchemas.Failure.class);
-            return CliException.failed(failure.message() + "; " + failure.remedy());
-        }
-        return CliException.failed(
-                response.uri()
-                        + " answered "
-                        + response.statusCode()
-                        + ", which is not an Ashlar response; check the address");
+    private static CliException refusal(Response response) {
+        return CliException.failed(response.failure().map(failure -> failure.message() + "; " + failure.remedy())
+            .orElse("%s answered %s, which is not an Ashlar response; check the address".formatted(response.uri(), response.status())));
     }
 
     private CliException unreachable(List<String> silent) {
@@ -404,6 +320,6 @@ public final class ApiClient {
 
     /** For {@code -o json}. */
     public static String pretty(Object value) {
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value);
+        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(value);
     }
 }

@@ -1,6 +1,8 @@
 package io.ashlar.csi.cluster;
 
-import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.Request;
+import io.ashlar.api.Response;
+import io.ashlar.api.Schemas;
 import io.ashlar.common.PrintableText;
 import io.ashlar.csi.model.Portal;
 import io.ashlar.csi.rpc.Backoff;
@@ -9,8 +11,6 @@ import io.ashlar.csi.rpc.CsiException;
 import io.grpc.Status.Code;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -19,23 +19,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Sends each request to the node that answered last, and to the others if that one fails. The API's
  * errors become CSI's status codes. Thread-safe.
  */
-public final class ApiClient {
-    private static final Logger LOG = LoggerFactory.getLogger(ApiClient.class);
+public final class FailoverClient {
+    private static final Logger LOG = LoggerFactory.getLogger(FailoverClient.class);
     private static final int DEFAULT_PORT = 7480;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
 
@@ -47,30 +41,15 @@ public final class ApiClient {
 
     private static final Set<String> TRANSIENT_CODES = Set.of("stale", "timed_out", "done_before");
 
-    /** Initialized on first use, because the node service parses no JSON. */
-    private static final class Json {
-        static final JsonMapper MAPPER =
-                JsonMapper.builder()
-                        .disable(
-                                DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
-                                DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                        .build();
-    }
 
-    /**
-     * @param link the header that names a list's next page, or empty
-     */
-    record Response(int status, String body, String link) {
-        <T> T as(Class<T> type) {
-            return Json.MAPPER.readValue(body, type);
-        }
-    }
+
+
 
     private final List<URI> nodes;
     private final Credentials credentials;
     private final AtomicInteger preferred = new AtomicInteger();
 
-    public ApiClient(List<URI> nodes, Credentials credentials) {
+    public FailoverClient(List<URI> nodes, Credentials credentials) {
         this.nodes = List.copyOf(nodes);
         this.credentials = credentials;
     }
@@ -112,10 +91,10 @@ public final class ApiClient {
                 String problem;
                 try {
                     Response response = send(node, method, path, body, key);
-                    if (response.status() < 300) {
+                    if (response.isSuccess()) {
                         return response;
                     }
-                    ClusterSchemas.Failure failure = transientFailure(response);
+                    Schemas.Failure failure = transientFailure(response);
                     if (failure.code().equals("done_before")) {
                         // Only the response is lost, and the driver's requests are idempotent.
                         key = UUID.randomUUID();
@@ -151,39 +130,18 @@ public final class ApiClient {
                 failures);
     }
 
-    private Response send(URI node, String method, String path, @Nullable Object body, UUID key)
-            throws IOException {
-        var request =
-                HttpRequest.newBuilder(node.resolve(path))
-                        .header("Authorization", "Bearer " + credentials.token());
+    private Response send(URI node, String method, String path, @Nullable Object body, UUID key) throws IOException {
         boolean isChange = !method.equals("GET");
+        Duration timeout = isChange ? CHANGE_TIMEOUT : READ_TIMEOUT;
+        var request = new Request(method, path, body, timeout).token(credentials.token());
         if (isChange) {
-            String json = body == null ? "" : Json.MAPPER.writeValueAsString(body);
-            request.header("Idempotency-Key", key.toString())
-                    .header("Content-Type", "application/json")
-                    .method(method, HttpRequest.BodyPublishers.ofString(json));
+            request.idempotencyKey(key.toString());
         }
-        // The request's own timeout would not cover the response's body.
-        long seconds = (isChange ? CHANGE_TIMEOUT : READ_TIMEOUT).toSeconds();
-        var pending =
-                credentials
-                        .client()
-                        .sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
         try {
-            HttpResponse<String> response = pending.get(seconds, TimeUnit.SECONDS);
-            return new Response(
-                    response.statusCode(),
-                    response.body(),
-                    response.headers().firstValue("Link").orElse(""));
-        } catch (ExecutionException e) {
-            throw new IOException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new IOException("no response within " + seconds + " s", e);
+            return credentials.client().send(node, request, timeout, Integer.MAX_VALUE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CsiException(Code.CANCELLED, "the driver is stopping");
-        } finally {
-            pending.cancel(true);
         }
     }
 
@@ -192,17 +150,8 @@ public final class ApiClient {
      *
      * @throws CsiException if the cluster has refused the request
      */
-    static ClusterSchemas.Failure transientFailure(Response response) throws IOException {
-        ClusterSchemas.Failure failure;
-        try {
-            failure = response.as(ClusterSchemas.Failure.class);
-        } catch (JacksonException e) {
-            failure = null;
-        }
-        if (failure == null || failure.code() == null || failure.remedy() == null) {
-            throw new IOException(
-                    "the response with status " + response.status() + " is not from Ashlar's API");
-        }
+    static Schemas.Failure transientFailure(Response response) throws IOException {
+        Schemas.Failure failure = response.failure().orElseThrow(() -> new IOException("the response with status " + response.status() + " is not from Ashlar's API"));
         if (response.status() >= 500 || TRANSIENT_CODES.contains(failure.code())) {
             return failure;
         }
