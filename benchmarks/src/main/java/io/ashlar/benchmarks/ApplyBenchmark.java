@@ -5,24 +5,30 @@ import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.AdminRequest;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.AdminRequest;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.Versions;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.hosts.MappingMode;
+import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.metadata.state.MappingBook;
-import io.ashlar.metadata.state.MappingMode;
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.Placement;
-import io.ashlar.metadata.state.ProjectAmounts;
-import io.ashlar.metadata.state.QosLimits;
-import io.ashlar.metadata.state.QosSettings;
-import io.ashlar.metadata.state.Versions;
-import io.ashlar.metadata.state.VolumeLayers;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.QosSettings;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeLayers;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -58,9 +64,9 @@ public final class ApplyBenchmark {
                         .withVersions(Versions.INITIAL.withActive(FormatVersion.NEWEST.number()));
         var devices = new LinkedHashMap<>(Map.of(new DeviceId(new UUID(1, 1)), 1L << 40));
         var addresses = new NodeRecord.Addresses("a:1", "a:2", "a:3", "a:4", "");
-        apply(new Command.InitializeCluster(new UUID(1, 1)));
+        apply(new ClusterCommand.InitializeCluster(new UUID(1, 1)));
         apply(
-                new Command.RegisterNode(
+                new ClusterCommand.RegisterNode(
                         new NodeRecord(
                                 NODE,
                                 1,
@@ -71,7 +77,7 @@ public final class ApplyBenchmark {
                                 NodeRecord.AdminState.ACTIVE,
                                 NodeRecord.Settings.NONE)));
         apply(
-                new Command.CreatePool(
+                new ClusterCommand.CreatePool(
                         "p",
                         1,
                         1,
@@ -79,18 +85,18 @@ public final class ApplyBenchmark {
                                 256, new Placement(NODE, new TreeSet<>(List.of(NODE))))));
         long any = ProjectAmounts.UNLIMITED;
         for (String project : List.of(PROJECT, "other")) {
-            apply(new Command.CreateProject(project, new ProjectAmounts(any, any, any, any)));
+            apply(new ProjectCommand.CreateProject(project, new ProjectAmounts(any, any, any, any)));
         }
         for (int i = 0; i < HOSTS; i++) {
             apply(
-                    new Command.InProject(
+                    new ProjectCommand.InProject(
                             i < OWN_HOSTS ? PROJECT : "other",
-                            new Command.CreateHost("iqn.h" + i)));
+                            new HostCommand.CreateHost("iqn.h" + i)));
         }
         addVolumes(volumes, own);
         // The audit log and the idempotency keys are full, as in any cluster after some time.
         for (int i = 0; i < Limits.AUDIT_ENTRIES_MAX; i++) {
-            apply(new Command.ConcludeRequest(request(), 200, ""));
+            apply(new AccessCommand.ConcludeRequest(request(), 200, ""));
         }
     }
 
@@ -194,26 +200,26 @@ public final class ApplyBenchmark {
 
     private void round() {
         var volume = new VolumeId(timed("create volume", volume("new")));
-        timed("limit", new Command.LimitVolume(volume, LIMITS));
+        timed("limit", new VolumeCommand.LimitVolume(volume, LIMITS));
         timed(
                 "map",
-                new Command.MapWithMode(MappingTarget.host("iqn.h0"), volume, -1, EXCLUSIVE, true));
-        timed("snapshot", Command.TakeSnapshots.at(new TreeMap<>(Map.of(volume, 1L)), "s", 1));
+                new HostCommand.MapWithMode(MappingTarget.host("iqn.h0"), volume, -1, EXCLUSIVE, true));
+        timed("snapshot", SnapshotCommand.TakeSnapshots.at(new TreeMap<>(Map.of(volume, 1L)), "s", 1));
         var clone =
                 new VolumeId(
-                        timed("clone", new Command.CloneVolume("clone", volume, 1, OWNER, -1)));
-        timed("rename", new Command.RenameVolume(clone, "clone", "renamed"));
-        timed("trash", new Command.TrashVolume(clone, 1, 1));
-        timed("purge", new Command.PurgeVolume(clone, 1));
-        timed("delete snapshot", new Command.DeleteSnapshot(volume, 1));
-        timed("unmap", new Command.UnmapVolume("iqn.h0", volume));
-        timed("delete volume", new Command.KeepMappings(new Command.DeleteVolume(volume, 1)));
-        timed("create host", new Command.CreateHost("iqn.new"));
-        timed("delete host", new Command.DeleteHost("iqn.new"));
+                        timed("clone", new SnapshotCommand.CloneVolume("clone", volume, 1, OWNER, -1)));
+        timed("rename", new VolumeCommand.RenameVolume(clone, "clone", "renamed"));
+        timed("trash", new VolumeCommand.TrashVolume(clone, 1, 1));
+        timed("purge", new VolumeCommand.PurgeVolume(clone, 1));
+        timed("delete snapshot", new SnapshotCommand.DeleteSnapshot(volume, 1));
+        timed("unmap", new HostCommand.UnmapVolume("iqn.h0", volume));
+        timed("delete volume", new HostCommand.KeepMappings(new VolumeCommand.DeleteVolume(volume, 1)));
+        timed("create host", new HostCommand.CreateHost("iqn.new"));
+        timed("delete host", new HostCommand.DeleteHost("iqn.new"));
     }
 
     private static Command volume(String name) {
-        return new Command.CreateVolume(name, "p", 1 << 30, 4 << 20, 512, 0, OWNER, -1);
+        return new VolumeCommand.CreateVolume(name, "p", 1 << 30, 4 << 20, 512, 0, OWNER, -1);
     }
 
     private AdminRequest request() {
@@ -222,7 +228,7 @@ public final class ApplyBenchmark {
     }
 
     private long timed(String name, Command change) {
-        Command command = new Command.Administer(request(), new Command.InProject(PROJECT, change));
+        Command command = new AccessCommand.Administer(request(), new ProjectCommand.InProject(PROJECT, change));
         long start = System.nanoTime();
         long value = apply(command);
         nanos.computeIfAbsent(name, _ -> new ArrayList<>()).add(System.nanoTime() - start);

@@ -2,8 +2,8 @@ package io.ashlar.metadata;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
 import java.util.Collection;
 import java.util.function.Predicate;
 

@@ -1,8 +1,8 @@
 package io.ashlar.metadata;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 import java.util.concurrent.Executor;

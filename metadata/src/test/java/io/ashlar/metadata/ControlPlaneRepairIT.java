@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.metadata.engine.EngineStatus;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Placement;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
 import java.io.IOException;
@@ -38,7 +39,7 @@ class ControlPlaneRepairIT {
     @Test
     void aVoterWithoutItsLogHasNoVoteUntilItHasCaughtUp() throws IOException {
         try (LocalCluster cluster = LocalCluster.ofThree(root, 1000, 100)) {
-            cluster.applied(cluster.leader(), new Command.InitializeCluster(cluster.clusterId));
+            cluster.applied(cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
             cluster.stop(3);
             cluster.wipe(3);
             Voter leader = cluster.voters.get(cluster.leader() - 1);
@@ -68,7 +69,7 @@ class ControlPlaneRepairIT {
     @Test
     void severalNodesFollowWithoutAVote() {
         try (LocalCluster cluster = LocalCluster.ofThreeAndFollowers(root, 1, 1000, 100)) {
-            cluster.applied(cluster.leader(), new Command.InitializeCluster(cluster.clusterId));
+            cluster.applied(cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
             MetadataServer fourth = cluster.servers.get(4);
             await().atMost(30, TimeUnit.SECONDS)
                     .until(() -> fourth.status().role() == EngineStatus.Role.LISTENER);
@@ -83,7 +84,7 @@ class ControlPlaneRepairIT {
             assertThat(List.of(4, 5))
                     .allMatch(node ->
                             cluster.client(leader.node().value()).isFollowing(new NodeId(node)));
-            cluster.applied(cluster.leader(), new Command.CreateHost("iqn.2026-01.example:last"));
+            cluster.applied(cluster.leader(), new HostCommand.CreateHost("iqn.2026-01.example:last"));
             await().atMost(30, TimeUnit.SECONDS)
                     .until(() ->
                             cluster.servers.values().stream()
@@ -98,18 +99,18 @@ class ControlPlaneRepairIT {
     void aNewGenerationStartsFromTheLogAndIgnoresTheFormerVoters() throws IOException {
         try (LocalCluster cluster = LocalCluster.ofThree(root, 4, 2)) {
             cluster.leader();
-            cluster.applied(1, new Command.InitializeCluster(cluster.clusterId));
+            cluster.applied(1, new ClusterCommand.InitializeCluster(cluster.clusterId));
             for (Voter voter : cluster.voters) {
-                cluster.applied(1, new Command.RegisterNode(Fixture.nodeAt(voter, 1)));
+                cluster.applied(1, new ClusterCommand.RegisterNode(Fixture.nodeAt(voter, 1)));
             }
             cluster.applied(
                     1,
-                    new Command.CreatePool(
+                    new ClusterCommand.CreatePool(
                             "p",
                             3,
                             2,
                             List.of(new Placement(new NodeId(1), Fixture.nodes(1, 2, 3)))));
-            cluster.applied(1, new Command.CreateHost("iqn.2026-01.example:last"));
+            cluster.applied(1, new HostCommand.CreateHost("iqn.2026-01.example:last"));
             ControlState last = cluster.client(1).state();
             cluster.stop(1);
 
@@ -133,11 +134,11 @@ class ControlPlaneRepairIT {
             assertThat(repair.storedGeneration()).hasValue(5000);
             assertThat(repair.readLog().orElseThrow().state()).isEqualTo(first);
             cluster.leader();
-            cluster.applied(2, new Command.CreateHost("iqn.2026-01.example:old"));
+            cluster.applied(2, new HostCommand.CreateHost("iqn.2026-01.example:old"));
 
             cluster.servers.put(1, MetadataServer.start(cluster.config(1, false), 5000));
-            cluster.applied(1, new Command.CreateHost("iqn.2026-01.example:new"));
-            cluster.applied(2, new Command.CreateHost("iqn.2026-01.example:older"));
+            cluster.applied(1, new HostCommand.CreateHost("iqn.2026-01.example:new"));
+            cluster.applied(2, new HostCommand.CreateHost("iqn.2026-01.example:older"));
             assertThat(cluster.client(1).state().hosts())
                     .containsOnlyKeys("iqn.2026-01.example:last", "iqn.2026-01.example:new");
             assertThat(repair(cluster, 2).generationsOf(cluster.voters))

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.EngineStatus.Role;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.hosts.HostCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,7 @@ class JoinsIT {
         for (int node = 1; node <= founders; node++) {
             cluster.start(node, true);
         }
-        cluster.applied(cluster.leader(), new Command.InitializeCluster(cluster.clusterId));
+        cluster.applied(cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
         return cluster;
     }
 
@@ -49,7 +50,7 @@ class JoinsIT {
     }
 
     private static void assertAllFollow(LocalCluster cluster) {
-        cluster.applied(cluster.leader(), new Command.CreateHost("iqn.2026-01.example:last"));
+        cluster.applied(cluster.leader(), new HostCommand.CreateHost("iqn.2026-01.example:last"));
         cluster.servers.forEach((node, server) ->
                 await("node " + node + " applies a new entry")
                         .atMost(TIMEOUT)
@@ -120,7 +121,7 @@ class JoinsIT {
             int second = first % 3 + 1;
             MetadataServer joiner = cluster.start(4, false);
             cluster.stop(first);
-            cluster.applied(leader, new Command.InitializeCluster(cluster.clusterId));
+            cluster.applied(leader, new ClusterCommand.InitializeCluster(cluster.clusterId));
             long committed = cluster.servers.get(leader).status().committedIndex();
             cluster.stop(second);
             joiner.follow();
@@ -134,7 +135,7 @@ class JoinsIT {
 
             cluster.start(first, false);
             cluster.start(second, false);
-            cluster.applied(cluster.leader(), new Command.InitializeCluster(cluster.clusterId));
+            cluster.applied(cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
             if (restarts) {
                 cluster.start(4, false).follow();
             }

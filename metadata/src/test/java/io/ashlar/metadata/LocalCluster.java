@@ -5,11 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.MetadataConfig.Timing;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.metadata.engine.Voter;
-import io.ashlar.metadata.state.Placement;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -277,14 +279,14 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Registers node 1 and makes a pool of one group, so that volumes can be created. */
     void preparePool(int node) {
-        applied(node, new Command.InitializeCluster(clusterId));
-        applied(node, new Command.RegisterNode(Fixture.nodeAt(voters.getFirst(), 10)));
+        applied(node, new ClusterCommand.InitializeCluster(clusterId));
+        applied(node, new ClusterCommand.RegisterNode(Fixture.nodeAt(voters.getFirst(), 10)));
         Placement group = new Placement(new NodeId(1), Fixture.nodes(1));
-        applied(node, new Command.CreatePool("p", 1, 1, List.of(group)));
+        applied(node, new ClusterCommand.CreatePool("p", 1, 1, List.of(group)));
     }
 
-    static Command.CreateVolume volume(String name) {
-        return new Command.CreateVolume(
+    static VolumeCommand.CreateVolume volume(String name) {
+        return new VolumeCommand.CreateVolume(
                 name, "p", 1 << 20, 1 << 20, 512, 0, Fixture.process(1, 10), -1);
     }
 

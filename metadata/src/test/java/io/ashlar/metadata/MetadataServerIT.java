@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.EngineStatus;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -154,7 +156,7 @@ class MetadataServerIT {
             List<Voter> places = new ArrayList<>(cluster.voters);
             places.set(moved - 1, LocalCluster.voters(moved).getLast());
             cluster.startAt(moved, places);
-            Command here = new Command.RegisterNode(Fixture.nodeAt(places.get(moved - 1), 10));
+            Command here = new ClusterCommand.RegisterNode(Fixture.nodeAt(places.get(moved - 1), 10));
             // As a node does, until its view shows it.
             await().atMost(60, TimeUnit.SECONDS)
                     .until(
@@ -204,7 +206,7 @@ class MetadataServerIT {
         places.forEach(place ->
                 cluster.applied(
                         place.node().value(),
-                        new Command.RegisterNode(Fixture.nodeAt(place, incarnation))));
+                        new ClusterCommand.RegisterNode(Fixture.nodeAt(place, incarnation))));
     }
 
     @Test
@@ -213,7 +215,7 @@ class MetadataServerIT {
         try (LocalCluster cluster = LocalCluster.ofThreeWithADeafLeader(root)) {
             MetadataServer deaf = cluster.servers.get(1);
             await().atMost(40, TimeUnit.SECONDS).until(() -> deaf.client().isLeader());
-            cluster.applied(1, new Command.InitializeCluster(cluster.clusterId));
+            cluster.applied(1, new ClusterCommand.InitializeCluster(cluster.clusterId));
             assertThat(
                             cluster.submit(2, LocalCluster.volume("unheard"))
                                     .orTimeout(30, TimeUnit.SECONDS)
@@ -224,7 +226,7 @@ class MetadataServerIT {
             await().atMost(40, TimeUnit.SECONDS)
                     .until(() -> cluster.client(2).isLeader() && !deaf.client().isLeader());
             cluster.applied(
-                    3, new Command.RegisterNode(Fixture.nodeAt(cluster.voters.getFirst(), 10)));
+                    3, new ClusterCommand.RegisterNode(Fixture.nodeAt(cluster.voters.getFirst(), 10)));
             assertThat(cluster.halts).isEmpty();
         }
     }
@@ -431,14 +433,14 @@ class MetadataServerIT {
     void aRejectionReachesItsSubmitterWithTheMessage() {
         LocalCluster cluster = new LocalCluster(root, 1, 1000, 100);
         try (MetadataServer _ = cluster.start(1, true)) {
-            assertThat(cluster.submit(1, new Command.DeleteHost("nobody")).join())
+            assertThat(cluster.submit(1, new HostCommand.DeleteHost("nobody")).join())
                     .isInstanceOfSatisfying(
                             Outcome.Rejected.class,
                             rejected -> {
                                 assertThat(rejected.reason()).isEqualTo(Outcome.Reason.NOT_FOUND);
                                 assertThat(rejected.message()).contains("nobody");
                             });
-            assertThat(cluster.submit(1, new Command.CreateHost("x".repeat(3000))).join())
+            assertThat(cluster.submit(1, new HostCommand.CreateHost("x".repeat(3000))).join())
                     .isInstanceOf(Outcome.Rejected.class);
         }
     }

@@ -3,10 +3,12 @@ package io.ashlar.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.security.NodeIdentity;
 import java.util.Optional;
@@ -31,7 +33,7 @@ class NodeAdmissionTest {
     }
 
     private Outcome record(NodeIdentity peer, String expected) {
-        return apply(new Command.SetNodeKey(peer.node(), expected, peer.key()));
+        return apply(new AccessCommand.SetNodeKey(peer.node(), expected, peer.key()));
     }
 
     private Optional<String> raft(NodeIdentity peer, int leader) {
@@ -69,7 +71,7 @@ class NodeAdmissionTest {
     @Test
     void aRemovedNodesKeyIsRefusedForGoodUnderAnyId() {
         record(JOINED, "");
-        assertThat(apply(new Command.RemoveNode(JOINED.node())))
+        assertThat(apply(new ClusterCommand.RemoveNode(JOINED.node())))
                 .isInstanceOf(Outcome.Applied.class);
         assertThat(NodeAdmission.refusal(state, JOINED).orElseThrow()).contains("is revoked");
         assertThat(raft(JOINED, 0)).isPresent();

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.machine.Fixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ class NodeIdentityIT {
             Voter moved = LocalCluster.voters(3).get(2);
             cluster.start(cluster.config(3, false, cluster.directory(3), moved));
             cluster.barrierHeld(1);
-            cluster.applied(1, new Command.RegisterNode(Fixture.nodeAt(moved, 31)));
+            cluster.applied(1, new ClusterCommand.RegisterNode(Fixture.nodeAt(moved, 31)));
             cluster.barrierHeld(3);
             assertRefused(cluster.config(3, false, copy, cluster.voters.get(2)), moved);
         }

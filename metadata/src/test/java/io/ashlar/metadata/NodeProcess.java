@@ -2,13 +2,14 @@ package io.ashlar.metadata;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.MetadataConfig.Timing;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.Voter;
-import io.ashlar.metadata.state.Placement;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -82,10 +83,10 @@ final class NodeProcess {
             switch (words[0]) {
                 case "prepare" -> {
                     // One after the other: commands that are under way together have no order.
-                    prepare(new Command.InitializeCluster(clusterId));
-                    prepare(new Command.RegisterNode(Fixture.nodeAt(first, 10)));
+                    prepare(new ClusterCommand.InitializeCluster(clusterId));
+                    prepare(new ClusterCommand.RegisterNode(Fixture.nodeAt(first, 10)));
                     Placement group = new Placement(new NodeId(1), Fixture.nodes(1));
-                    prepare(new Command.CreatePool("p", 1, 1, List.of(group)));
+                    prepare(new ClusterCommand.CreatePool("p", 1, 1, List.of(group)));
                     say("applied pool");
                 }
                 case "volume" -> submit(words[1], LocalCluster.volume(words[1]));

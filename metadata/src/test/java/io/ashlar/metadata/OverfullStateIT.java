@@ -3,11 +3,14 @@ package io.ashlar.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.command.Tenants;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.machine.Tenants;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -29,7 +32,7 @@ class OverfullStateIT {
         try (LocalCluster cluster = LocalCluster.ofThree(root, 50, 10)) {
             int leader = cluster.leader();
             cluster.preparePool(leader);
-            Command.CreateVolume creation = LocalCluster.volume("source");
+            VolumeCommand.CreateVolume creation = LocalCluster.volume("source");
             var source = new VolumeId(cluster.applied(leader, creation));
             cluster.applied(leader, Tenants.snapshot(source, "s"));
             for (int done = 0; done < JOBS; done += BATCH) {
@@ -38,7 +41,7 @@ class OverfullStateIT {
                                 cluster,
                                 leader,
                                 i ->
-                                        new Command.CloneVolume(
+                                        new SnapshotCommand.CloneVolume(
                                                 "c" + i, source, 1, creation.owner(), -1));
                 long[] jobs =
                         applied(cluster, leader, i -> Tenants.flatten(new VolumeId(clones[i])));
@@ -46,9 +49,9 @@ class OverfullStateIT {
                         cluster,
                         leader,
                         i ->
-                                new Command.ChangeJob(
-                                        jobs[i], Command.ChangeJob.Wish.PAUSE, Fixture.STAMP));
-                applied(cluster, leader, i -> new Command.DeleteVolume(new VolumeId(clones[i]), 1));
+                                new JobCommand.ChangeJob(
+                                        jobs[i], JobCommand.ChangeJob.Wish.PAUSE, Fixture.STAMP));
+                applied(cluster, leader, i -> new VolumeCommand.DeleteVolume(new VolumeId(clones[i]), 1));
             }
             IntStream.rangeClosed(1, 3).forEach(cluster::barrierHeld);
             ControlState expected = cluster.client(1).state();

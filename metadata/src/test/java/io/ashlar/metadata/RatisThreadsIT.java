@@ -2,7 +2,7 @@ package io.ashlar.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Outcome;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,10 +4,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Shard;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.healing.VoterLoop;
+import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.planning.Links;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,10 +28,10 @@ final class VoterLoopIT {
     @Test
     void theFirstTransferSkipsAVoterThatHasJustFailed(@TempDir Path root) {
         try (LocalCluster cluster = LocalCluster.ofThree(root, 1000, 100)) {
-            cluster.applied(cluster.leader(), new Command.InitializeCluster(cluster.clusterId));
+            cluster.applied(cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
             for (Voter voter : cluster.voters) {
                 cluster.applied(
-                        cluster.leader(), new Command.RegisterNode(Fixture.nodeAt(voter, 10)));
+                        cluster.leader(), new ClusterCommand.RegisterNode(Fixture.nodeAt(voter, 10)));
             }
             NodeId leader = new NodeId(cluster.leader());
             MetadataServer server = cluster.servers.get(leader.value());

@@ -3,7 +3,7 @@ package io.ashlar.replication;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.state.ExternalBase;
+import io.ashlar.metadata.backups.ExternalBase;
 import java.util.function.Consumer;
 
 /** Reads the external bases of volumes. Thread-safe. */

@@ -5,7 +5,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.VolumeKey;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;

@@ -2,9 +2,14 @@ package io.ashlar.simulation;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.ClusterSettings;
-import io.ashlar.metadata.state.Placement;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.simulation.workload.Region;
 import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimWorld;
@@ -46,26 +51,26 @@ record Founding(
 
     static Founding of(
             Options options, SimWorld world, SimControlLog log, Collection<SimNode> nodes) {
-        log.applySurely(new Command.InitializeCluster(new UUID(1, world.seed())));
+        log.applySurely(new ClusterCommand.InitializeCluster(new UUID(1, world.seed())));
         ClusterSettings settings = ReplicationProgram.healing(world.seed());
         log.applySurely(
-                new Command.ChangeSettings(
+                new JobCommand.ChangeSettings(
                         ClusterSettings.VERSION_1,
                         // a node that is away that long has lost its cache too
                         options.cached() ? settings.withAway(Duration.ofMinutes(10)) : settings));
         for (SimNode node : nodes) {
             log.applySurely(
-                    new Command.Announce(new Command.RegisterNode(node.record()), node.build()));
+                    new ClusterCommand.Announce(new ClusterCommand.RegisterNode(node.record()), node.build()));
         }
-        log.applySurely(new Command.FinalizeUpgrade(options.operation().firstFormat()));
+        log.applySurely(new ClusterCommand.FinalizeUpgrade(options.operation().firstFormat()));
         createPools(options, world, log, nodes.stream().map(SimNode::id).toList());
 
         List<SimNode> owners = List.copyOf(nodes);
         List<VolumeId> volumes = new ArrayList<>();
         List<Region> regions = new ArrayList<>();
         for (int i = 0; i < options.load().volumes(); i++) {
-            Command create =
-                    new Command.CreateVolume(
+            var create =
+                    new VolumeCommand.CreateVolume(
                             "volume" + i,
                             POOL,
                             options.load().growing() ? GROWTH_BYTES : fullBytes(options),
@@ -76,7 +81,7 @@ record Founding(
                             i);
             boolean isCached = options.cached() && i == 0;
             VolumeId volume =
-                    created(log, isCached ? new Command.CreateReplicatedVolume(create) : create);
+                    created(log, isCached ? create.with(Durability.REPLICATED) : create);
             volumes.add(volume);
             for (int chunk = 0; chunk < options.load().chunksPerVolume(); chunk++) {
                 regions.addAll(Region.ofChunk(volume, chunk));
@@ -103,13 +108,13 @@ record Founding(
             }
             groups.add(new Placement(nodes.get(i % nodes.size()), targets));
         }
-        log.applySurely(new Command.CreatePool(POOL, replicas, inSyncMin, groups));
+        log.applySurely(new ClusterCommand.CreatePool(POOL, replicas, inSyncMin, groups));
         if (options.load().changesPools()) {
             List<Placement> others = new ArrayList<>(groups.reversed());
             if (world.random().chance(0.5)) {
                 others.addAll(List.copyOf(others));
             }
-            log.applySurely(new Command.CreatePool("other", replicas, inSyncMin, others));
+            log.applySurely(new ClusterCommand.CreatePool("other", replicas, inSyncMin, others));
         }
     }
 
@@ -117,7 +122,7 @@ record Founding(
     private static VolumeId createSmall(SimControlLog log, String name, SimNode owner) {
         return created(
                 log,
-                new Command.CreateVolume(
+                new VolumeCommand.CreateVolume(
                         name,
                         POOL,
                         CHUNK_BYTES,
@@ -130,7 +135,7 @@ record Founding(
 
     private static VolumeId createUnmapped(SimControlLog log, SimNode owner) {
         VolumeId volume = createSmall(log, "remapped", owner);
-        log.applySurely(new Command.UnmapFromEveryHost(volume));
+        log.applySurely(new HostCommand.UnmapFromEveryHost(volume));
         return volume;
     }
 

@@ -1,12 +1,12 @@
 package io.ashlar.simulation;
 
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
+import io.ashlar.metadata.jobs.JobBoard;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.jobs.JobRecord.State;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobBoard;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobRecord.State;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
 import io.ashlar.simulation.check.Violation;
 import java.util.List;
 

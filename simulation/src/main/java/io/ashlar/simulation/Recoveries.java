@@ -2,13 +2,13 @@ package io.ashlar.simulation;
 
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.replication.StoredReplicas;
@@ -75,10 +75,10 @@ final class Recoveries {
         opened.forEach(replicas -> replicas.adopt(state));
         if (state.recovery().isOpen()) {
             cluster.submit(
-                    new Command.ReleaseVolumes(List.copyOf(state.recovery().held().keySet())));
+                    new ClusterCommand.ReleaseVolumes(List.copyOf(state.recovery().held().keySet())));
             world.after(
                     world.random().between(0, OPEN_NANOS_MAX),
-                    () -> cluster.submit(new Command.FinishRecovery()));
+                    () -> cluster.submit(new ClusterCommand.FinishRecovery()));
         }
     }
 

@@ -1,17 +1,18 @@
 package io.ashlar.simulation;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Command.ChangeJob.Wish;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobCommand.ChangeJob.Wish;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Placement;
-import io.ashlar.metadata.state.Pool;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ final class Replanner {
         Pool pool = random.pick(List.copyOf(cluster.log().newest().pools().values()));
         int groups = pool.pgCount() * (random.chance(0.8) ? 2 : 4);
         if (groups <= GROUPS_MAX) {
-            Outcome outcome = cluster.log().applyNow(new Command.SplitPool(pool.id(), groups));
+            Outcome outcome = cluster.log().applyNow(new ClusterCommand.SplitPool(pool.id(), groups));
             cluster.world().trace("pool %s is split into %d: %s", pool.name(), groups, outcome);
         }
     }
@@ -58,7 +59,7 @@ final class Replanner {
     void changeReplicas() {
         Pool pool = random.pick(List.copyOf(cluster.log().newest().pools().values()));
         int replicas = 2 + random.nextInt(Math.min(cluster.nodes().size(), 4) - 1);
-        cluster.log().applyNow(new Command.SetReplicas(pool.id(), replicas, 1 + random.nextInt(2)));
+        cluster.log().applyNow(new ClusterCommand.SetReplicas(pool.id(), replicas, 1 + random.nextInt(2)));
     }
 
     /** Moves a replica, and reverts that shortly after. */
@@ -88,7 +89,7 @@ final class Replanner {
     }
 
     void setAdminState(NodeId node, AdminState state) {
-        cluster.log().applyNow(new Command.SetAdminState(node, state, stamp()));
+        cluster.log().applyNow(new ClusterCommand.SetAdminState(node, state, stamp()));
     }
 
     /** Starts a deep scrub of everything, cancelling any open scrub. Returns the job id. */
@@ -101,7 +102,7 @@ final class Replanner {
         Outcome outcome =
                 cluster.log()
                         .applyNow(
-                                new Command.StartJob(
+                                new JobCommand.StartJob(
                                         new JobKind.Scrub(Optional.empty(), true), stamp()));
         if (outcome instanceof Outcome.Applied(_, long id)) {
             return id;
@@ -114,7 +115,7 @@ final class Replanner {
         List<JobRecord> open = open();
         if (!open.isEmpty()) {
             JobRecord job = random.pick(open);
-            cluster.log().applyNow(new Command.StartJob(job.kind(), stamp()));
+            cluster.log().applyNow(new JobCommand.StartJob(job.kind(), stamp()));
             wish(job, random.pick(List.of(Wish.values())));
         }
     }
@@ -124,7 +125,7 @@ final class Replanner {
     }
 
     private void wish(JobRecord job, Wish wish) {
-        cluster.log().applyNow(new Command.ChangeJob(job.id(), wish, stamp()));
+        cluster.log().applyNow(new JobCommand.ChangeJob(job.id(), wish, stamp()));
     }
 
     private JobStamp stamp() {
@@ -153,6 +154,6 @@ final class Replanner {
     }
 
     private void submit(PgConfig group, Placement wanted) {
-        cluster.log().applyNow(new Command.RetargetGroup(group.id(), group.placement(), wanted));
+        cluster.log().applyNow(new ClusterCommand.RetargetGroup(group.id(), group.placement(), wanted));
     }
 }

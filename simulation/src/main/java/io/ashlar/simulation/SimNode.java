@@ -8,10 +8,11 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ReplicationNode;
 import io.ashlar.simulation.workload.Bystander;
 import io.ashlar.simulation.workload.SimulatedOwner;
@@ -235,8 +236,8 @@ final class SimNode {
             if (missing && !asked) {
                 asked = true;
                 metadata.submit(
-                        new Command.Announce(
-                                new Command.RegisterNode(record.withDevices(capacities(working))),
+                        new ClusterCommand.Announce(
+                                new ClusterCommand.RegisterNode(record.withDevices(capacities(working))),
                                 build),
                         shard,
                         _ -> shard.schedule(REGISTER_RETRY_NANOS, () -> asked = false));
@@ -256,7 +257,7 @@ final class SimNode {
             if (record != null && !record.owner().equals(present.process().id())) {
                 present.metadata()
                         .submit(
-                                new Command.TakeOwnership(
+                                new VolumeCommand.TakeOwnership(
                                         volume, record.accessEpoch(), present.process().id()),
                                 shard,
                                 _ -> {});

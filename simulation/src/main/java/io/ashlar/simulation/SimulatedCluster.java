@@ -6,17 +6,20 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.ReservationType;
 import io.ashlar.iscsi.session.TargetContext;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Durability;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.PoolMoves;
-import io.ashlar.metadata.state.QosLimits;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.workload.Custody;
@@ -299,7 +302,7 @@ public final class SimulatedCluster
     @Override
     public void delete(VolumeId volume, long layer) {
         if (!PoolMoves.needs(log.newest(), volume, layer)) {
-            log.applySurely(new Command.DeleteSnapshot(volume, layer));
+            log.applySurely(new SnapshotCommand.DeleteSnapshot(volume, layer));
         }
     }
 
@@ -310,11 +313,11 @@ public final class SimulatedCluster
 
     private void freeze(List<VolumeId> frozen, String name) {
         log.applySurely(
-                new Command.TakeSnapshots(
+                new SnapshotCommand.TakeSnapshots(
                         frozen.stream()
                                 .map(log.newest().volumes()::get)
                                 .map(volume ->
-                                        new Command.TakeSnapshots.Part(
+                                        new SnapshotCommand.TakeSnapshots.Part(
                                                 volume.id(), volume.accessEpoch()))
                                 .toList(),
                         name,
@@ -374,7 +377,7 @@ public final class SimulatedCluster
             return false;
         }
         long bytes = Math.min(Founding.fullBytes(options), record.bytes() + byBytes);
-        log.applySurely(new Command.GrowVolume(volume, record.bytes(), bytes));
+        log.applySurely(new VolumeCommand.GrowVolume(volume, record.bytes(), bytes));
         return bytes < Founding.fullBytes(options);
     }
 
@@ -383,8 +386,8 @@ public final class SimulatedCluster
         if (isHealing) {
             return;
         }
-        log.applySurely(new Command.LimitPool(log.newest().pools().firstKey(), randomLimits()));
-        volumes.forEach(volume -> log.applySurely(new Command.LimitVolume(volume, randomLimits())));
+        log.applySurely(new ClusterCommand.LimitPool(log.newest().pools().firstKey(), randomLimits()));
+        volumes.forEach(volume -> log.applySurely(new VolumeCommand.LimitVolume(volume, randomLimits())));
         world.after(world.random().between(100 * SimWorld.MILLI, LIMITS_NANOS), this::limit);
     }
 
@@ -402,7 +405,7 @@ public final class SimulatedCluster
         camera.snapshots()
                 .change(
                         List.of(volume),
-                        held -> new Command.HardenVolume(volume, held.getOrDefault(volume, 0L)),
+                        held -> new VolumeCommand.HardenVolume(volume, held.getOrDefault(volume, 0L)),
                         camera.shard(),
                         outcome -> world.trace("%s promises more: %s", volume, outcome));
         world.after(SimWorld.SECOND, this::harden);
@@ -869,9 +872,9 @@ public final class SimulatedCluster
             log.newest()
                     .pools()
                     .keySet()
-                    .forEach(pool -> log.applySurely(new Command.LimitPool(pool, QosLimits.NONE)));
+                    .forEach(pool -> log.applySurely(new ClusterCommand.LimitPool(pool, QosLimits.NONE)));
             volumes.forEach(
-                    volume -> log.applySurely(new Command.LimitVolume(volume, QosLimits.NONE)));
+                    volume -> log.applySurely(new VolumeCommand.LimitVolume(volume, QosLimits.NONE)));
         }
         world.trace("--- everything heals");
         if (poolChanger != null) {

@@ -2,7 +2,7 @@ package io.ashlar.simulation;
 
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.ProcessId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.simulation.check.Violation;
@@ -28,7 +28,7 @@ final class Upgrades {
             return;
         }
         if (state.versions().canFinalize(state.nodes().keySet())) {
-            cluster.submit(new Command.FinalizeUpgrade(state.versions().newestOfAny()));
+            cluster.submit(new ClusterCommand.FinalizeUpgrade(state.versions().newestOfAny()));
         }
         cluster.world().after(FINALIZE_NANOS, this::finalizeWhenPossible);
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.iscsi.SessionRules;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.healing.HealingRules;
-import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.replication.PgRules;
 import io.ashlar.simulation.check.History;
 import io.ashlar.simulation.check.Operation;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.iscsi.SessionRules;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgRules;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.workload.HostStyle;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.iscsi.SessionRules;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRules;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimWorld;

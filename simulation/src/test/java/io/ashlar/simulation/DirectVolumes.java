@@ -8,9 +8,11 @@ import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.simulation.workload.CloneWorkload;
@@ -35,7 +37,7 @@ final class DirectVolumes {
         var owner = cluster.tools().process().id();
         return new VolumeId(
                 apply(
-                        new Command.CreateVolume(
+                        new VolumeCommand.CreateVolume(
                                 name,
                                 "pool",
                                 chunks * CHUNK_BYTES,
@@ -59,8 +61,8 @@ final class DirectVolumes {
 
     /** Returns the snapshot's layer. */
     long snapshot(VolumeId volume, String name) {
-        var part = new Command.TakeSnapshots.Part(volume, record(volume).accessEpoch());
-        apply(new Command.TakeSnapshots(List.of(part), name, 0));
+        var part = new SnapshotCommand.TakeSnapshots.Part(volume, record(volume).accessEpoch());
+        apply(new SnapshotCommand.TakeSnapshots(List.of(part), name, 0));
         return record(volume).layer() - 1;
     }
 

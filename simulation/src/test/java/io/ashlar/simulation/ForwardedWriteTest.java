@@ -6,7 +6,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRules;

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.replication.PgRules;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.world.SimWorld;
@@ -67,7 +68,7 @@ final class FrozenFlatteningTest {
             VolumeId clone =
                     new VolumeId(
                             volumes.apply(
-                                    new Command.CloneVolume(
+                                    new SnapshotCommand.CloneVolume(
                                             "clone", source, ChunkId.FIRST_LAYER, owner, -1)));
             volumes.write(clone, 4, OLD); // so that what shows through is copied in two pieces
 
@@ -80,7 +81,7 @@ final class FrozenFlatteningTest {
             }
             var kind = new JobKind.Flatten(clone, volumes.record(clone).layers().since());
             long job =
-                    volumes.apply(new Command.StartJob(kind, new JobStamp(owner.node(), 0, true)));
+                    volumes.apply(new JobCommand.StartJob(kind, new JobStamp(owner.node(), 0, true)));
             world.runFor(STALL / 2);
             long frozen = volumes.record(clone).layer();
             volumes.snapshot(clone, "before");

@@ -9,9 +9,9 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
@@ -69,7 +69,7 @@ final class HalfTrimmedChunkTest {
         CloneWorkload.Tools tools = java.util.Objects.requireNonNull(cluster.tools());
         Outcome made =
                 cluster.submit(
-                        new Command.CreateVolume(
+                        new VolumeCommand.CreateVolume(
                                 "gone",
                                 "pool",
                                 CHUNK_BYTES,
@@ -103,7 +103,7 @@ final class HalfTrimmedChunkTest {
                         .filter(node -> !node.equals(group.primary()))
                         .toList();
         cluster.network().stall(group.primary(), secondaries.getFirst(), LONG);
-        cluster.submit(new Command.DeleteVolume(volume, 1));
+        cluster.submit(new VolumeCommand.DeleteVolume(volume, 1));
         world.runFor(200 * SimWorld.MILLI);
         cluster.kill(group.primary());
         cluster.pause(secondaries.getLast()); // the other one asks for the lead first

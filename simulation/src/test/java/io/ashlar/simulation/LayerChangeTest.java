@@ -8,11 +8,12 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
@@ -115,12 +116,12 @@ final class LayerChangeTest {
         ReplicationCounters counters =
                 cluster.simNode(group().primary()).life().program().counters().orElseThrow();
         long lookups = counters.layerScans.sum();
-        volumes.apply(new Command.DeleteSnapshot(volume, first));
+        volumes.apply(new SnapshotCommand.DeleteSnapshot(volume, first));
         assertThat(world.runUntil(() -> counters.layerScans.sum() > lookups, SECOND)).isTrue();
         delayReadsInFlight();
 
         volumes.write(volume, 0, LATER);
-        volumes.apply(new Command.DeleteSnapshot(volume, volumes.snapshot(volume, "second")));
+        volumes.apply(new SnapshotCommand.DeleteSnapshot(volume, volumes.snapshot(volume, "second")));
         world.runFor(5 * SECOND);
 
         assertThat(volumes.read(volume, volumes.record(volume).layer(), 0))
@@ -157,7 +158,7 @@ final class LayerChangeTest {
         VolumeRecord record = volumes.record(source);
         return new VolumeId(
                 volumes.apply(
-                        new Command.CreateClone(
+                        new SnapshotCommand.CreateClone(
                                 "clone",
                                 source,
                                 0,
@@ -172,7 +173,7 @@ final class LayerChangeTest {
 
     private void startFlatten(VolumeId clone) {
         var flatten = new JobKind.Flatten(clone, volumes.record(clone).layers().since());
-        volumes.apply(new Command.StartJob(flatten, new JobStamp(group().primary(), 0, true)));
+        volumes.apply(new JobCommand.StartJob(flatten, new JobStamp(group().primary(), 0, true)));
     }
 
     /** The primary starts the request before it sees the end, and continues it after the merge. */

@@ -13,11 +13,11 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.MessageFamily;
 import io.ashlar.replication.PeerMessage;
@@ -227,11 +227,11 @@ final class OneCopyProgram implements NodeProgram {
                         && devices.containsKey(config.id())
                         && leading.add(config.id())) {
                     metadata.submit(
-                            new Command.ReconfigureGroup(
+                            new ClusterCommand.ReconfigureGroup(
                                     config.id(),
                                     config.epoch(),
                                     process.id(),
-                                    new Command.ReconfigureGroup.Change.Lead()),
+                                    new ClusterCommand.ReconfigureGroup.Change.Lead()),
                             shard,
                             _ -> {
                                 leading.remove(config.id());

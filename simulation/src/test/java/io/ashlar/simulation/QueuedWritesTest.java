@@ -9,9 +9,9 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
@@ -61,7 +61,7 @@ final class QueuedWritesTest {
                         false);
         cluster.world().runFor(SimWorld.SECOND);
         var create =
-                new Command.CreateVolume(
+                new VolumeCommand.CreateVolume(
                         "db",
                         "pool",
                         CHUNKS * CHUNK_BYTES,

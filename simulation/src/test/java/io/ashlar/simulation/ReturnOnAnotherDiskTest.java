@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Placement;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.replication.PgRules;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.world.SimDisk;
@@ -128,7 +128,7 @@ final class ReturnOnAnotherDiskTest {
         TreeSet<NodeId> targets = new TreeSet<>(List.of(primary, second));
         cluster.log()
                 .applyNow(
-                        new Command.RetargetGroup(
+                        new ClusterCommand.RetargetGroup(
                                 config.id(),
                                 new Placement(config.preferred(), config.targets()),
                                 new Placement(primary, targets)));

@@ -10,10 +10,10 @@ import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
@@ -34,7 +34,7 @@ final class ScriptedVolume {
         this.cluster = cluster;
         Outcome created =
                 cluster.submit(
-                        new Command.CreateVolume(
+                        new VolumeCommand.CreateVolume(
                                 "scripted",
                                 "pool",
                                 (long) chunks * chunkBytes,
@@ -99,7 +99,7 @@ final class ScriptedVolume {
     }
 
     void delete() {
-        cluster.submit(new Command.DeleteVolume(volume.id(), volume.accessEpoch()));
+        cluster.submit(new VolumeCommand.DeleteVolume(volume.id(), volume.accessEpoch()));
     }
 
     /** Sends a request; the result is set when its reply arrives. */

@@ -7,11 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.iscsi.SessionRules;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.metadata.healing.HealingRules;
-import io.ashlar.metadata.state.ClusterSettings;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Placement;
+import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationNode;
 import io.ashlar.replication.SlowComponent;
@@ -119,7 +120,7 @@ final class SlowComponentTest {
     void aDrainOfASlowDiskDoesNotWaitForTheAwayTime() {
         // Protects an operator who wants to replace the disk: its replicas are not in sync.
         SimDisk disk = startWithSlowDisk(new Options.Cluster(3, 2, 3, 2, 4));
-        cluster.log().applySurely(new Command.DrainDevice(SLOW, disk.id(), true));
+        cluster.log().applySurely(new ClusterCommand.DrainDevice(SLOW, disk.id(), true));
 
         assertThat(
                         cluster.world()
@@ -138,7 +139,7 @@ final class SlowComponentTest {
         var placement = new Placement(OTHER, first.targets());
         cluster.log()
                 .applySurely(
-                        new Command.CreatePool("new", 3, 2, Collections.nCopies(4, placement)));
+                        new ClusterCommand.CreatePool("new", 3, 2, Collections.nCopies(4, placement)));
         cluster.world().runFor(REACTION);
 
         assertThat(cluster.newest().groupsOf(added.pool()))
@@ -170,7 +171,7 @@ final class SlowComponentTest {
         ClusterSettings settings = cluster.newest().settings();
         cluster.log()
                 .applySurely(
-                        new Command.ChangeSettings(
+                        new JobCommand.ChangeSettings(
                                 settings, settings.withAway(Duration.ofNanos(nanos))));
     }
 

@@ -5,16 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.iscsi.SessionRules;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind.MovePool;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.CopyPointRecord;
-import io.ashlar.metadata.state.JobKind.MovePool;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Placement;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.CopyPointRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRules;
 import io.ashlar.simulation.workload.HostStyle;
 import io.ashlar.simulation.world.SimControlLog;
@@ -74,7 +76,7 @@ final class SlowMoveTest {
         world.runFor(5 * SimWorld.SECOND);
         VolumeId volume = cluster.volumes().getFirst();
         int pool = createPool(cluster);
-        assertThat(cluster.submit(new Command.StartJob(MovePool.to(volume, pool, 0), STAMP)))
+        assertThat(cluster.submit(new JobCommand.StartJob(MovePool.to(volume, pool, 0), STAMP)))
                 .isInstanceOf(Outcome.Applied.class);
         long rounds = record(cluster, volume).layer();
         for (int i = 0; i < SECONDS_MAX && record(cluster, volume).pool() != pool; i++) {
@@ -95,7 +97,7 @@ final class SlowMoveTest {
         Pool like = state.pools().firstEntry().getValue();
         List<Placement> groups =
                 state.placementGroups().values().stream().map(PgConfig::placement).toList();
-        cluster.submit(new Command.CreatePool("other", like.replicas(), like.inSyncMin(), groups));
+        cluster.submit(new ClusterCommand.CreatePool("other", like.replicas(), like.inSyncMin(), groups));
         return cluster.log().newest().pools().lastKey();
     }
 
@@ -103,7 +105,7 @@ final class SlowMoveTest {
     private static void endCopyPoints(SimulatedCluster cluster, VolumeId volume) {
         for (CopyPointRecord point : record(cluster, volume).layers().copyPoints().values()) {
             cluster.submit(
-                    new Command.EndCopyPoint(volume, point.contents().layer(), point.isOver()));
+                    new SnapshotCommand.EndCopyPoint(volume, point.contents().layer(), point.isOver()));
         }
     }
 }

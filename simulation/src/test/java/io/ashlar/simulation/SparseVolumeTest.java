@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Sizes;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.ChunkChanges;
 import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.PgReply;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationNode;
 import io.ashlar.simulation.check.Violation;
@@ -75,14 +75,14 @@ final class SplitAfterMoveTest {
         cluster.kill(node);
         cluster.kill(primary.node());
 
-        cluster.log().applySurely(new Command.SplitPool(parent.id().pool(), 2));
+        cluster.log().applySurely(new ClusterCommand.SplitPool(parent.id().pool(), 2));
         cluster.log()
                 .applySurely(
-                        new Command.ReconfigureGroup(
+                        new ClusterCommand.ReconfigureGroup(
                                 parent.id(),
                                 parent.epoch() + 1,
                                 primary.process(),
-                                new Command.ReconfigureGroup.Change.Remove(
+                                new ClusterCommand.ReconfigureGroup.Change.Remove(
                                         new TreeSet<>(List.of(node)))));
         cluster.restart(node);
         world.runFor(10 * SimWorld.SECOND); // it becomes the child's primary

@@ -9,8 +9,8 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.Member;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.replication.ChunkChanges;
 import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.PgRequest;
@@ -49,9 +49,9 @@ final class VolumeAgeingTest {
             long layer = volumes.snapshot(id, "s");
             volumes.write(id, 0, (byte) -1);
             volumes.write(id, CHUNK_BLOCKS, (byte) -1);
-            volumes.apply(new Command.RollBack(id, 1, layer, "kept", 0));
-            volumes.apply(new Command.DeleteSnapshot(id, layer));
-            volumes.apply(new Command.DeleteSnapshot(id, layer + 1));
+            volumes.apply(new SnapshotCommand.RollBack(id, 1, layer, "kept", 0));
+            volumes.apply(new SnapshotCommand.DeleteSnapshot(id, layer));
+            volumes.apply(new SnapshotCommand.DeleteSnapshot(id, layer + 1));
         }
         await(() -> volumes.record(id).layers().below().isEmpty());
         assertThat(volumes.record(id).layers().layers(id))
@@ -71,7 +71,7 @@ final class VolumeAgeingTest {
             if (block == 8) {
                 kept = layer;
             } else {
-                volumes.apply(new Command.DeleteSnapshot(id, layer));
+                volumes.apply(new SnapshotCommand.DeleteSnapshot(id, layer));
             }
         }
         await(() -> stored(id).size() == 3); // the snapshot's, the frozen rest, and the newest
@@ -85,7 +85,7 @@ final class VolumeAgeingTest {
     void aDiscardFreesWhatADeletedSnapshotHeld() {
         VolumeId id = volumes.create("v", 1);
         volumes.write(id, 3, (byte) 1);
-        volumes.apply(new Command.DeleteSnapshot(id, volumes.snapshot(id, "s")));
+        volumes.apply(new SnapshotCommand.DeleteSnapshot(id, volumes.snapshot(id, "s")));
         cluster.world().runFor(SimWorld.SECOND);
         BlockRange all = new BlockRange(volumes.record(id).chunk(0), 0, CHUNK_BLOCKS);
         volumes.ask(new PgRequest.Trim(volumes.group(id, 0), 1, all));
@@ -116,7 +116,7 @@ final class VolumeAgeingTest {
                 .isEqualTo(changed);
         assertThat(visits() - before).isEqualTo(changed.size());
 
-        volumes.apply(new Command.DeleteSnapshot(id, older));
+        volumes.apply(new SnapshotCommand.DeleteSnapshot(id, older));
         await(() -> stored(id).size() == chunks);
         cluster.world().runFor(SimWorld.SECOND);
         assertThat(visits() - before).isEqualTo(2L * changed.size());

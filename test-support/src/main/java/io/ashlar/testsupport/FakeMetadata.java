@@ -3,9 +3,10 @@ package io.ashlar.testsupport;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.wire.BackupCodec;
 import io.ashlar.metadata.wire.SnapshotCodec;
@@ -91,7 +92,7 @@ public final class FakeMetadata implements MetadataClient {
         behind = null;
         inTouch &= !losesLeaderAtNextCommand;
         Outcome outcome;
-        if (inTouch && !(losesConclusions && command instanceof Command.ConcludeRequest)) {
+        if (inTouch && !(losesConclusions && command instanceof AccessCommand.ConcludeRequest)) {
             var result = ControlStateMachine.apply(state, state.index() + 1, command);
             state = result.state();
             checkSnapshot(command);

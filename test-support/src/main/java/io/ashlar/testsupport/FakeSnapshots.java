@@ -2,8 +2,8 @@ package io.ashlar.testsupport;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.volume.VolumeSnapshots;
 import java.util.List;
 import java.util.SortedMap;

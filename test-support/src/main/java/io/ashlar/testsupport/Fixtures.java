@@ -3,9 +3,9 @@ package io.ashlar.testsupport;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.planning.Planner;
-import io.ashlar.metadata.state.NodeRecord;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -38,12 +38,12 @@ public final class Fixtures {
     public static FakeMetadata founded() {
         FakeMetadata metadata = new FakeMetadata();
         metadata.activate(FormatVersion.NEWEST.number());
-        metadata.apply(new Command.InitializeCluster(CLUSTER));
+        metadata.apply(new ClusterCommand.InitializeCluster(CLUSTER));
         for (int id = 1; id <= 3; id++) {
-            metadata.apply(new Command.RegisterNode(node(id, 100 + id)));
+            metadata.apply(new ClusterCommand.RegisterNode(node(id, 100 + id)));
         }
         metadata.apply(
-                new Command.CreatePool(
+                new ClusterCommand.CreatePool(
                         "default", 3, 2, Planner.place(64, 3, metadata.state().nodes().values())));
         return metadata;
     }

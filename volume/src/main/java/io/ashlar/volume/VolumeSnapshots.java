@@ -1,8 +1,8 @@
 package io.ashlar.volume;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;

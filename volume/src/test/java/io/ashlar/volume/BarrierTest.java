@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
 import io.ashlar.volume.owner.FenceRules;
@@ -50,7 +51,7 @@ class BarrierTest {
                 .snapshots()
                 .change(
                         List.of(volumes),
-                        held -> Command.TakeSnapshots.at(held, name, 0),
+                        held -> SnapshotCommand.TakeSnapshots.at(held, name, 0),
                         Runnable::run,
                         outcomes::add);
     }
@@ -181,7 +182,7 @@ class BarrierTest {
                 .change(
                         List.of(volume),
                         held ->
-                                new Command.ShrinkVolume(
+                                new VolumeCommand.ShrinkVolume(
                                         volume,
                                         held.getOrDefault(volume, 0L),
                                         present,

@@ -8,7 +8,8 @@ import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.CopyPointKey;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
 import io.ashlar.volume.owner.FenceRules;
@@ -129,7 +130,7 @@ class CopyPointTest {
     @Test
     void anotherOwnerKeepsAnew() {
         CopyPoint first = taken(one, 0, 4096);
-        world.log.apply(new Command.TakeOwnership(one, 1, world.node(2).self));
+        world.log.apply(new VolumeCommand.TakeOwnership(one, 1, world.node(2).self));
         world.run(1_000 * MILLI);
         front.sendUntilTaken(Front.write(one, 0, 4096, 3));
         CopyPoint second = taken(one, 0, 4096);
@@ -141,12 +142,12 @@ class CopyPointTest {
     void whatIsOverCannotBeCopied() {
         write(one, 0, 4096, 7);
         CopyPoint point = taken(one, 0, 4096);
-        world.log.apply(new Command.EndCopyPoint(one, point.number(), false));
+        world.log.apply(new SnapshotCommand.EndCopyPoint(one, point.number(), false));
         world.run(100 * MILLI);
         assertThat(copy(point, 0, 0, 4096))
                 .isEqualTo(new IoResult.Failed(IoError.COPY_POINT_EXPIRED));
         assertThat(found(point.number())).singleElement().matches(CopyPoint::isExpired);
-        world.log.apply(new Command.EndCopyPoint(one, point.number(), true));
+        world.log.apply(new SnapshotCommand.EndCopyPoint(one, point.number(), true));
         assertThat(found(point.number())).isEmpty();
         assertThat(taken(one, 0, 4096).number()).isGreaterThan(point.number());
     }

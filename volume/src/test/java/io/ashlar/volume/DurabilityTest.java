@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
@@ -142,7 +142,7 @@ class DurabilityTest {
                 .snapshots()
                 .change(
                         List.of(cached),
-                        held -> Command.TakeSnapshots.at(held, "s", 0),
+                        held -> SnapshotCommand.TakeSnapshots.at(held, "s", 0),
                         Runnable::run,
                         outcomes::add);
         world.run(30 * MILLI);

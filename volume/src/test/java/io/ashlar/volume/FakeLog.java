@@ -5,31 +5,38 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.ReservationTable;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.Access;
-import io.ashlar.metadata.state.Administration;
-import io.ashlar.metadata.state.BackupBook;
-import io.ashlar.metadata.state.ClusterSettings;
-import io.ashlar.metadata.state.Compression;
+import io.ashlar.metadata.access.Access;
+import io.ashlar.metadata.access.Administration;
+import io.ashlar.metadata.backups.BackupBook;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.Compression;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.Versions;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.HostRecord;
+import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.jobs.JobBoard;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.mirrors.MirrorBook;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.projects.Projects;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Durability;
-import io.ashlar.metadata.state.HostRecord;
-import io.ashlar.metadata.state.ImportBook;
-import io.ashlar.metadata.state.JobBoard;
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.metadata.state.MappingBook;
-import io.ashlar.metadata.state.MirrorBook;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.Projects;
-import io.ashlar.metadata.state.QosSettings;
 import io.ashlar.metadata.state.Recovery;
-import io.ashlar.metadata.state.Versions;
-import io.ashlar.metadata.state.VolumeLayers;
-import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.metadata.state.VolumeTraits;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.ImportBook;
+import io.ashlar.metadata.volumes.QosSettings;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeLayers;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeTraits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -217,30 +224,30 @@ final class FakeLog {
 
     Outcome apply(Command command) {
         return switch (command) {
-            case Command.TakeOwnership c ->
+            case VolumeCommand.TakeOwnership c ->
                     own(c.volume(), c.expectedAccessEpoch(), c.owner(), false);
-            case Command.MoveOwnership c ->
+            case VolumeCommand.MoveOwnership c ->
                     own(c.volume(), c.expectedAccessEpoch(), c.owner(), true);
-            case Command.ChangeReservations _,
-                    Command.ChangeSettings _,
-                    Command.ShrinkVolume _,
-                    Command.HardenVolume _,
-                    Command.TakeSnapshots _,
-                    Command.TakeCopyPoint _,
-                    Command.EndCopyPoint _,
-                    Command.RollBack _,
-                    Command.FormatVolume _,
-                    Command.BeginImport _,
-                    Command.FinishImport _,
-                    Command.UnmapVolume _,
-                    Command.MapWithMode _,
-                    Command.FenceHost _,
-                    Command.SetRdmaPortals _,
-                    Command.CreateProject _,
-                    Command.RenameVolume _,
-                    Command.LimitVolume _,
-                    Command.LimitPool _ -> {
-                ControlStateMachine.Result result =
+            case VolumeCommand.ChangeReservations _,
+                    JobCommand.ChangeSettings _,
+                    VolumeCommand.ShrinkVolume _,
+                    VolumeCommand.HardenVolume _,
+                    SnapshotCommand.TakeSnapshots _,
+                    SnapshotCommand.TakeCopyPoint _,
+                    SnapshotCommand.EndCopyPoint _,
+                    SnapshotCommand.RollBack _,
+                    SnapshotCommand.FormatVolume _,
+                    VolumeCommand.BeginImport _,
+                    VolumeCommand.FinishImport _,
+                    HostCommand.UnmapVolume _,
+                    HostCommand.MapWithMode _,
+                    HostCommand.FenceHost _,
+                    ClusterCommand.SetRdmaPortals _,
+                    ProjectCommand.CreateProject _,
+                    VolumeCommand.RenameVolume _,
+                    VolumeCommand.LimitVolume _,
+                    ClusterCommand.LimitPool _ -> {
+                Result result =
                         ControlStateMachine.apply(newest(), newest().index() + 1, command);
                 history.add(result.state());
                 world.nodes.values().forEach(node -> node.metadata.onAppended());
@@ -286,7 +293,7 @@ final class FakeLog {
     /** Moves ownership at once. */
     void move(VolumeId volume, ProcessId owner) {
         apply(
-                new Command.TakeOwnership(
+                new VolumeCommand.TakeOwnership(
                         volume, newest().volumes().get(volume).accessEpoch(), owner));
     }
 

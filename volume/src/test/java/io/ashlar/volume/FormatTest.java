@@ -7,8 +7,8 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationType;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
@@ -159,7 +159,7 @@ class FormatTest {
                 .snapshots()
                 .change(
                         List.of(volume),
-                        held -> Command.TakeSnapshots.at(held, "a", 0),
+                        held -> SnapshotCommand.TakeSnapshots.at(held, "a", 0),
                         Runnable::run,
                         outcomes::add);
         assertThat(front.sendUntilTaken(format()).result).isEqualTo(IoResult.DONE);

@@ -3,9 +3,10 @@ package io.ashlar.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.ImportRecord;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.volumes.ImportRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.volume.Front.Sent;
 import io.ashlar.volume.owner.FenceRules;
 import java.util.ArrayList;
@@ -51,12 +52,12 @@ class ImportTest {
     }
 
     private void begin() {
-        change(held -> new Command.BeginImport(volume, held.get(volume), STREAM, 0));
+        change(held -> new VolumeCommand.BeginImport(volume, held.get(volume), STREAM, 0));
     }
 
     private void finish() {
         change(held ->
-                new Command.FinishImport(volume, held.get(volume), STREAM, "", new UUID(0, 0), 0));
+                new VolumeCommand.FinishImport(volume, held.get(volume), STREAM, "", new UUID(0, 0), 0));
     }
 
     private Sent write(Front front, int value) {

@@ -7,11 +7,13 @@ import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.HostRecord;
-import io.ashlar.metadata.state.MappingMode;
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.ProjectAmounts;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.HostRecord;
+import io.ashlar.metadata.hosts.MappingMode;
+import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.owner.FenceRules;
 import java.time.Duration;
@@ -60,9 +62,9 @@ class MappingModesTest {
     }
 
     private void remapReadOnly() {
-        world.log.apply(new Command.UnmapVolume(HOST, volume));
+        world.log.apply(new HostCommand.UnmapVolume(HOST, volume));
         world.log.apply(
-                new Command.MapWithMode(
+                new HostCommand.MapWithMode(
                         MappingTarget.host(HOST), volume, 0, new MappingMode(true, false), false));
     }
 
@@ -134,7 +136,7 @@ class MappingModesTest {
         restricted.send(write(8));
         world.run(500 * MILLI);
         if (isFence) {
-            world.log.apply(new Command.FenceHost(HOST, true));
+            world.log.apply(new HostCommand.FenceHost(HOST, true));
         } else {
             remapReadOnly();
         }
@@ -147,13 +149,13 @@ class MappingModesTest {
     @Test
     void aFencedHostHasNoAccessThroughAStaleIngressUntilItIsUnfenced() {
         world.node(2).metadata.lagNanos = FOREVER;
-        world.log.apply(new Command.FenceHost(HOST, true));
+        world.log.apply(new HostCommand.FenceHost(HOST, true));
         fence();
         for (IoRequest request : List.of(write(2), Front.read(volume, 0, 4096))) {
             assertThat(restricted.sendUntilTaken(request).error())
                     .isEqualTo(IoError.NO_SUCH_VOLUME);
         }
-        world.log.apply(new Command.FenceHost(HOST, false));
+        world.log.apply(new HostCommand.FenceHost(HOST, false));
         assertThat(restricted.sendUntilTaken(write(3)).result).isEqualTo(IoResult.DONE);
         assertThat(value()).isEqualTo(3);
     }
@@ -162,14 +164,14 @@ class MappingModesTest {
     void aCopyTokenDoesNotCrossProjects() {
         VolumeId other = world.log.createVolume(1 << 20, world.node(1).self, -1);
         world.log.map(HOST, other, 1);
-        world.log.apply(new Command.UnmapVolume(HOST, volume));
+        world.log.apply(new HostCommand.UnmapVolume(HOST, volume));
         world.run(2_000 * MILLI);
         IoRequest copy = copy(copyPoint(writer, volume), other);
         assertThat(restricted.sendUntilTaken(copy).result).isEqualTo(IoResult.DONE);
 
-        world.log.apply(new Command.CreateProject("acme", new ProjectAmounts(1 << 20, 1, 0, 0)));
+        world.log.apply(new ProjectCommand.CreateProject("acme", new ProjectAmounts(1 << 20, 1, 0, 0)));
         world.log.apply(
-                new Command.RenameVolume(
+                new VolumeCommand.RenameVolume(
                         other, world.log.newest().volumes().get(other).name(), "acme:db"));
         world.run(500 * MILLI);
         assertThat(restricted.sendUntilTaken(copy).error()).isEqualTo(IoError.COPY_POINT_EXPIRED);

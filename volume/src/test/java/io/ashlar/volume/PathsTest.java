@@ -12,10 +12,11 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedNvmeKeys;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.ClusterSettings;
-import io.ashlar.metadata.state.HostRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.hosts.HostRecord;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.owner.FenceRules;
 import java.util.List;
 import java.util.Optional;
@@ -200,7 +201,7 @@ class PathsTest {
             front.events.clear();
             ClusterSettings before = world.newest().settings();
             world.log.apply(
-                    new Command.ChangeSettings(before, before.withExplicitAlua(isExplicit)));
+                    new JobCommand.ChangeSettings(before, before.withExplicitAlua(isExplicit)));
             world.run(100 * MILLI);
             assertThat(service.volumes("host").get(5).explicitAlua()).isEqualTo(isExplicit);
             assertThat(front.events).contains("owner choice " + volume).doesNotContain("volumes");
@@ -260,7 +261,7 @@ class PathsTest {
     void rdmaPortalsAreListedApartFromThoseForTcp() {
         NodeId node = new NodeId(2);
         ProcessId process = world.log.newest().nodes().get(node).process();
-        world.log.apply(new Command.SetRdmaPortals(process, List.of("192.0.2.2:4420")));
+        world.log.apply(new ClusterCommand.SetRdmaPortals(process, List.of("192.0.2.2:4420")));
         world.run(MILLI);
         VolumeService service = world.node(1).volumes.service();
         assertThat(service.portals(HostProtocol.NVME_RDMA))

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.within;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.ReservationChange;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.QosLimits;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
 import io.ashlar.volume.owner.FenceRules;
@@ -89,11 +90,11 @@ class QosTest {
     }
 
     private void limit(VolumeId limited, long iops, long bytes, long burst) {
-        world.log.apply(new Command.LimitVolume(limited, new QosLimits(iops, bytes, burst)));
+        world.log.apply(new VolumeCommand.LimitVolume(limited, new QosLimits(iops, bytes, burst)));
     }
 
     private void limitPool(long iops, long bytes) {
-        world.log.apply(new Command.LimitPool(1, new QosLimits(iops, bytes, 0)));
+        world.log.apply(new ClusterCommand.LimitPool(1, new QosLimits(iops, bytes, 0)));
     }
 
     /** Protects the promise: what passes is what the limit says, for small and large commands. */

@@ -7,7 +7,7 @@ import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
 import io.ashlar.volume.owner.FenceRules;
@@ -168,7 +168,7 @@ class WriteProtectionTest {
     void anOperatorEndsIt() {
         done(keeper, protect(keeper, true));
         world.log.apply(
-                new Command.ChangeReservations(
+                new VolumeCommand.ChangeReservations(
                         volume,
                         world.log.newest().volumes().get(volume).accessEpoch(),
                         new ReservationChange.Unprotect(false)));

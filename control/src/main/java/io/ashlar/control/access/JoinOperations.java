@@ -9,8 +9,8 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.metadata.NodeAdmission;
-import io.ashlar.metadata.command.AdminRequest;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.AdminRequest;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.CredentialException;
@@ -197,8 +197,8 @@ public final class JoinOperations {
                             "{\"node\":%s,\"joinToken\":\"%s\"}".formatted(node.value(), tokenId),
                             caller.token());
             control.submitPlain(
-                    new Command.Administer(
-                            audited, new Command.SetNodeKey(node, former, identity.key())));
+                    new AccessCommand.Administer(
+                            audited, new AccessCommand.SetNodeKey(node, former, identity.key())));
             return;
         }
         boolean isFirstVoter = secure.firstVoters().stream().anyMatch(v -> v.node().equals(node));

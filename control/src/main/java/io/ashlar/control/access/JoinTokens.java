@@ -6,7 +6,7 @@ import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Timestamps;
-import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.access.ApiToken;
 import io.ashlar.metadata.state.ControlState;
 import java.time.Duration;
 import java.time.Instant;

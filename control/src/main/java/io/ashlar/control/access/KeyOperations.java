@@ -20,13 +20,17 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalKeys;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.ProjectContext;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupRepository;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.HostRecord;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorPeer;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.HostRecord;
-import io.ashlar.metadata.state.MirrorPeer;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashSet;
@@ -263,7 +267,7 @@ public final class KeyOperations {
                                         unreadable(
                                                 "the key of volume " + volume.name(),
                                                 old.map(Sealed::key)));
-                changed += submit(new Command.ResealVolumeKey(volume.id(), old.get(), key)) ? 1 : 0;
+                changed += submit(new VolumeCommand.ResealVolumeKey(volume.id(), old.get(), key)) ? 1 : 0;
             }
         }
         return changed;
@@ -283,7 +287,7 @@ public final class KeyOperations {
                                                 "the secrets of repository " + repository.name(),
                                                 Optional.of(old.key())));
                 submit(
-                        new Command.SetBackupRepository(
+                        new BackupCommand.SetBackupRepository(
                                 repository.with(keys.seal(purpose, secrets)), Optional.of(old)));
                 found++;
             }
@@ -305,7 +309,7 @@ public final class KeyOperations {
                                                 "the token of peer " + peer.name(),
                                                 Optional.of(link.token().key())));
                 submit(
-                        new Command.SetMirrorPeer(
+                        new MirrorCommand.SetMirrorPeer(
                                 peer.with(link.with(keys.seal(purpose, token))),
                                 Optional.of(peer)));
                 found++;
@@ -333,7 +337,7 @@ public final class KeyOperations {
             throw unreadable("the secrets of host " + host.name(), keyOf(host));
         }
         SealedChap chap = SealedChap.of(keys, host.name(), secrets);
-        return submit(new Command.ResealChap(host.name(), host.sealed(), chap));
+        return submit(new HostCommand.ResealChap(host.name(), host.sealed(), chap));
     }
 
     private boolean rotateNvmeKeys(HostRecord host, ClusterKeys keys, KeyId newest) {
@@ -348,7 +352,7 @@ public final class KeyOperations {
                     used.stream().filter(id -> !keys.ids().contains(id)).findFirst());
         }
         SealedNvmeKeys sealed = SealedNvmeKeys.of(keys, host.name(), clear);
-        return submit(new Command.SetNvmeKeys(host.name(), host.nvme(), sealed));
+        return submit(new HostCommand.SetNvmeKeys(host.name(), host.nvme(), sealed));
     }
 
     private static ControlException unreadable(String what, Optional<KeyId> key) {

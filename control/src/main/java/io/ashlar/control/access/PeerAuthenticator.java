@@ -3,7 +3,7 @@ package io.ashlar.control.access;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.metadata.state.MirrorPeer;
+import io.ashlar.metadata.mirrors.MirrorPeer;
 import io.ashlar.security.PeerInvitation;
 import io.ashlar.security.Secrets;
 import java.util.Optional;

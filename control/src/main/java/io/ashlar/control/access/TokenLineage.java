@@ -1,7 +1,7 @@
 package io.ashlar.control.access;
 
-import io.ashlar.metadata.state.ApiToken;
-import io.ashlar.metadata.state.AuditEntry;
+import io.ashlar.metadata.access.ApiToken;
+import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.state.ControlState;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -8,11 +8,12 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Timestamps;
 import io.ashlar.control.projects.ProjectOperations;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.ApiToken;
+import io.ashlar.metadata.access.Role;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Projects;
-import io.ashlar.metadata.state.Role;
 import io.ashlar.security.Secrets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,8 +58,8 @@ public final class TokenOperations {
         String secret = Secrets.newApiToken();
         ApiToken token = new ApiToken(name, role.get(), Secrets.hash(secret), now, expires);
         Command issue =
-                new Command.IssueToken(token.withCreator(caller.token()), caller.tokenHash());
-        control.submit(isActive(issue) ? issue : new Command.CreateToken(token));
+                new AccessCommand.IssueToken(token.withCreator(caller.token()), caller.tokenHash());
+        control.submit(isActive(issue) ? issue : new AccessCommand.CreateToken(token));
         if (control.newest().access().tokenWithHash(token.hash()).isEmpty()) {
             throw ControlException.conflict(
                     "done_before",
@@ -90,7 +91,7 @@ public final class TokenOperations {
      */
     public void revoke(String name, boolean keepsCreated, Caller caller) {
         if (keepsCreated) {
-            control.submit(new Command.RevokeToken(name));
+            control.submit(new AccessCommand.RevokeToken(name));
             return;
         }
         String spared = caller.tokenHash().isEmpty() ? "" : caller.token();
@@ -126,8 +127,8 @@ public final class TokenOperations {
     }
 
     private Command revocation(String name, String spared) {
-        Command tree = new Command.RevokeTokenTree(name, spared);
-        return isActive(tree) ? tree : new Command.RevokeToken(name);
+        Command tree = new AccessCommand.RevokeTokenTree(name, spared);
+        return isActive(tree) ? tree : new AccessCommand.RevokeToken(name);
     }
 
     private boolean isActive(Command command) {

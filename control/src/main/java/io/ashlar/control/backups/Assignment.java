@@ -2,11 +2,11 @@ package io.ashlar.control.backups;
 
 import io.ashlar.backup.Futures;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.BackupPolicy;
-import io.ashlar.metadata.state.BackupStatus;
-import io.ashlar.metadata.state.BackupTask;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupTask;
+import io.ashlar.metadata.model.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +56,7 @@ record Assignment(MetadataClient metadata, String name, long id, BackupTask.Kind
             }
             var outcome = new CompletableFuture<Outcome>();
             metadata.submit(
-                    new Command.SetBackupStatus(name, policy.revision(), status),
+                    new BackupCommand.SetBackupStatus(name, policy.revision(), status),
                     Runnable::run,
                     outcome::complete);
             if (Futures.await(outcome) instanceof Outcome.Applied) {

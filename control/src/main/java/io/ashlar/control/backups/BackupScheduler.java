@@ -8,17 +8,18 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Environment;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.command.VolumeRules;
-import io.ashlar.metadata.state.BackupPolicy;
-import io.ashlar.metadata.state.BackupRun;
-import io.ashlar.metadata.state.BackupStatus;
-import io.ashlar.metadata.state.BackupTask;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupRun;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupTask;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.VolumeSnapshots;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -217,7 +218,7 @@ public final class BackupScheduler {
     private void begin(ControlState state, BackupPolicy policy, ProcessId worker, long now) {
         List<VolumeId> volumes = policy.availableVolumes(state);
         long run = policy.status().nextRun();
-        long bytes = volumes.stream().mapToLong(id -> VolumeRules.present(state, id).bytes()).sum();
+        long bytes = volumes.stream().mapToLong(id -> state.volume(id).bytes()).sum();
         var change =
                 change(
                         policy,
@@ -248,10 +249,10 @@ public final class BackupScheduler {
         String name = SNAPSHOT_PREFIX + Backup.id(policy.status().series(), run);
         Function<SortedMap<VolumeId, Long>, Command> command =
                 epochs ->
-                        new Command.BeginBackup(
-                                change, Command.TakeSnapshots.at(epochs, name, now));
+                        new BackupCommand.BeginBackup(
+                                change, SnapshotCommand.TakeSnapshots.at(epochs, name, now));
         SortedMap<VolumeId, Long> epochs = new TreeMap<>();
-        volumes.forEach(id -> epochs.put(id, VolumeRules.present(state, id).accessEpoch()));
+        volumes.forEach(id -> epochs.put(id, state.volume(id).accessEpoch()));
         // A barrier pauses the hosts' I/O, so it is not repeated for a command that would be
         // refused.
         if (trial(state, command.apply(epochs))
@@ -281,9 +282,9 @@ public final class BackupScheduler {
         return ControlStateMachine.apply(state, state.index() + 1, command).outcome();
     }
 
-    private static Command.SetBackupStatus change(
+    private static BackupCommand.SetBackupStatus change(
             BackupPolicy policy, Consumer<BackupStatus.Draft> change) {
-        return new Command.SetBackupStatus(
+        return new BackupCommand.SetBackupStatus(
                 policy.name(), policy.revision(), policy.status().with(change));
     }
 
@@ -304,7 +305,7 @@ public final class BackupScheduler {
                     continue;
                 }
                 BackupPolicy policy = state.backups().policies().get(name);
-                Command delete = new Command.DeferSnapshotDeletion(volume.id(), snapshot.layer());
+                Command delete = new SnapshotCommand.DeferSnapshotDeletion(volume.id(), snapshot.layer());
                 if ((policy == null || !policy.needs(volume, snapshot.layer()))
                         && trial(state, delete) instanceof Outcome.Applied) {
                     Task.noteProgress();

@@ -7,7 +7,7 @@ import io.ashlar.control.tasks.Task;
 import io.ashlar.control.tasks.TaskRunner;
 import io.ashlar.control.tasks.TaskSet;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.state.ControlState;
 import java.util.HashSet;
 import java.util.Set;

@@ -7,15 +7,14 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Timestamps;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.VolumeRules;
-import io.ashlar.metadata.state.BackupPolicy;
-import io.ashlar.metadata.state.BackupSelection;
-import io.ashlar.metadata.state.BackupStatus;
-import io.ashlar.metadata.state.BackupTask;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupSelection;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupTask;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -74,7 +73,7 @@ public final class PolicyOperations {
         BackupPolicy.Settings settings =
                 changed(former == null ? DEFAULTS : former.settings(), request);
         control.submit(
-                new Command.SetBackupPolicy(
+                new BackupCommand.SetBackupPolicy(
                         name, volumes, settings, control.env().newId(), control.env().millis()));
         if (Boolean.TRUE.equals(request.forgetLost())) {
             PolicyStatuses.update(
@@ -122,7 +121,7 @@ public final class PolicyOperations {
     }
 
     public void delete(String name) {
-        control.submit(new Command.DeleteBackupPolicy(name));
+        control.submit(new BackupCommand.DeleteBackupPolicy(name));
     }
 
     public Schemas.BackupPolicy run(String name) {
@@ -171,7 +170,7 @@ public final class PolicyOperations {
         return new Schemas.BackupPolicy(
                 policy.name(),
                 settings.repository(),
-                policy.volumes().stream().map(id -> VolumeRules.present(state, id).name()).toList(),
+                policy.volumes().stream().map(id -> state.volume(id).name()).toList(),
                 settings.everySeconds(),
                 settings.atSeconds(),
                 keep.last(),

@@ -2,9 +2,9 @@ package io.ashlar.control.backups;
 
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.BackupPolicy;
-import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupStatus;
 import io.ashlar.metadata.state.ControlState;
 import java.util.function.UnaryOperator;
 
@@ -30,7 +30,7 @@ public final class PolicyStatuses {
             BackupPolicy policy = named(control.current(), name);
             try {
                 control.submit(
-                        new Command.SetBackupStatus(
+                        new BackupCommand.SetBackupStatus(
                                 name, policy.revision(), change.apply(policy.status())));
                 return;
             } catch (ControlException e) {

@@ -9,7 +9,7 @@ import io.ashlar.backup.Verifier;
 import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.format.ObjectId;
 import io.ashlar.common.WallClock;
-import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.backups.BackupStatus;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;

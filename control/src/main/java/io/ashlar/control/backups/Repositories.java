@@ -7,7 +7,7 @@ import io.ashlar.backup.store.StorageException;
 import io.ashlar.backup.store.StoreLocation;
 import io.ashlar.common.Secret;
 import io.ashlar.common.crypt.ClusterKeys;
-import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.state.ControlState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

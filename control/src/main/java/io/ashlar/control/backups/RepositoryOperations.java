@@ -14,12 +14,13 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Peers;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupRepository;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -73,7 +74,7 @@ public final class RepositoryOperations {
     }
 
     public void delete(String name) {
-        control.submit(new Command.DeleteBackupRepository(name));
+        control.submit(new BackupCommand.DeleteBackupRepository(name));
     }
 
     private static @Nullable String orNull(String text) {
@@ -99,7 +100,7 @@ public final class RepositoryOperations {
         }
         BackupRepository repository = access.seal(name, keys.shared());
         Command command =
-                new Command.SetBackupRepository(
+                new BackupCommand.SetBackupRepository(
                         repository, Optional.ofNullable(former).map(BackupRepository::secrets));
         if (ControlStateMachine.apply(state, state.index() + 1, command).outcome()
                 instanceof Outcome.Rejected rejected) {

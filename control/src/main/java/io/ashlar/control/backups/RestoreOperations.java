@@ -14,17 +14,16 @@ import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.volumes.VolumeOperations;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.VolumeRules;
-import io.ashlar.metadata.state.BackupPolicy;
-import io.ashlar.metadata.state.BackupRepository;
-import io.ashlar.metadata.state.BackupStatus;
-import io.ashlar.metadata.state.BackupTask;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupRepository;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupTask;
+import io.ashlar.metadata.backups.ExternalBase;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ExternalBase;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -59,7 +58,7 @@ public final class RestoreOperations {
     public List<Schemas.Fill> list() {
         ControlState state = control.current();
         return state.backups().bases().entrySet().stream()
-                .filter(each -> !VolumeRules.present(state, each.getKey()).isTrashed())
+                .filter(each -> !state.volume(each.getKey()).isTrashed())
                 .map(each -> view(state, each.getKey(), each.getValue(), null))
                 .sorted(Comparator.comparing(Schemas.Fill::volume))
                 .toList();
@@ -67,7 +66,7 @@ public final class RestoreOperations {
 
     private static Schemas.Fill view(
             ControlState state, VolumeId id, ExternalBase base, @Nullable String warning) {
-        VolumeRecord volume = VolumeRules.present(state, id);
+        VolumeRecord volume = state.volume(id);
         Optional<JobRecord> job =
                 state.jobs().all().values().stream()
                         .filter(each ->
@@ -106,7 +105,7 @@ public final class RestoreOperations {
                     "a new name is for a single volume",
                     "choose one volume, or give only a suffix");
         }
-        List<Supplier<Command.CreateWithBase>> creations = new ArrayList<>();
+        List<Supplier<BackupCommand.CreateWithBase>> creations = new ArrayList<>();
         for (Manifest.Settings settings : found.volumes()) {
             var base =
                     new ExternalBase.OfBackup(
@@ -247,11 +246,11 @@ public final class RestoreOperations {
                 null);
     }
 
-    private Command.CreateWithBase command(Schemas.CreateVolume volume, ExternalBase base) {
-        return new Command.CreateWithBase(volumes.creation(volume), base, stamps.now());
+    private BackupCommand.CreateWithBase command(Schemas.CreateVolume volume, ExternalBase base) {
+        return new BackupCommand.CreateWithBase(volumes.creation(volume), base, stamps.now());
     }
 
-    private Schemas.Fill create(Command.CreateWithBase command, @Nullable String warning) {
+    private Schemas.Fill create(BackupCommand.CreateWithBase command, @Nullable String warning) {
         VolumeId id = new VolumeId(control.submit(command).value());
         return view(control.current(), id, command.base(), warning);
     }

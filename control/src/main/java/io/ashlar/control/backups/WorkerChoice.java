@@ -2,10 +2,10 @@ package io.ashlar.control.backups;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.metadata.state.BackupPolicy;
-import io.ashlar.metadata.state.BackupTask;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupTask;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

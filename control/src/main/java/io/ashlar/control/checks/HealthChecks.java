@@ -3,7 +3,7 @@ package io.ashlar.control.checks;
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.api.Schemas.HealthReport;
 import io.ashlar.api.Schemas.Mute;
-import io.ashlar.metadata.state.HealthMute;
+import io.ashlar.metadata.health.HealthMute;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

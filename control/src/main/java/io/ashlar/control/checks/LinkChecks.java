@@ -3,9 +3,9 @@ package io.ashlar.control.checks;
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Links.Link;
-import io.ashlar.metadata.state.NodeRecord;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,7 +1,7 @@
 package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas.Condition;
-import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.mirrors.Mirror;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -2,11 +2,10 @@ package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorObservations;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorExtras;
-import io.ashlar.metadata.state.MirrorObservations;
+import io.ashlar.metadata.state.MirrorQueries;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,7 +36,7 @@ public final class MirrorGaps {
 
     public static List<Condition> of(ControlState state, Mirror mirror) {
         var gaps = new MirrorGaps(state, mirror);
-        if (MirrorExtras.areActive(state)) {
+        if (MirrorQueries.hasExtras(state)) {
             gaps.checkNames();
             gaps.checkVolumes();
             gaps.checkSnapshotsAndPeer();
@@ -68,7 +67,7 @@ public final class MirrorGaps {
         mirror.extras()
                 .observed()
                 .namesOnPeer()
-                .forEach((id, name) -> names.put(VolumeRules.present(state, id).name(), name));
+                .forEach((id, name) -> names.put(state.volume(id).name(), name));
         names.entrySet().removeIf(each -> each.getKey().equals(each.getValue()));
         return names;
     }
@@ -98,16 +97,16 @@ public final class MirrorGaps {
         for (VolumeId id : waiting()) {
             found.add(
                     HealthCode.MIRROR_INCOMPLETE.about(
-                            Subjects.volume(VolumeRules.present(state, id).name()),
+                            Subjects.volume(state.volume(id).name()),
                             start
                                     + state.nameOf(id)
                                     + " had no complete copy at the failover, so neither cluster serves it",
                             "fail back, which mirrors it again, or leave it out with 'ashlar mirror set' here"));
         }
-        for (VolumeId id : mirror.extras().unclaimedCopies(state)) {
+        for (VolumeId id : MirrorQueries.unclaimedCopies(state, mirror)) {
             found.add(
                     HealthCode.MIRROR_INCOMPLETE.about(
-                            Subjects.volume(VolumeRules.present(state, id).name()),
+                            Subjects.volume(state.volume(id).name()),
                             start
                                     + state.nameOf(id)
                                     + " is an outdated copy of a volume that was taken out, and has lost its mappings",
@@ -135,12 +134,12 @@ public final class MirrorGaps {
         checkCovered(
                 HealthCode.MIRROR_NO_BACKUP,
                 "backup policy",
-                mirror.backedUp(state),
+                MirrorQueries.backedUp(state, mirror),
                 observed.backedUpOnPeer());
         checkCovered(
                 HealthCode.SCHEDULE_SKIPS_VOLUME,
                 "snapshot schedule",
-                mirror.scheduled(state),
+                MirrorQueries.scheduled(state, mirror),
                 observed.scheduledOnPeer());
     }
 
@@ -167,7 +166,7 @@ public final class MirrorGaps {
 
     private String named(Set<VolumeId> volumes) {
         return shortened(
-                volumes.stream().map(id -> VolumeRules.present(state, id).name()).toList());
+                volumes.stream().map(id -> state.volume(id).name()).toList());
     }
 
     private static String shortened(List<String> items) {

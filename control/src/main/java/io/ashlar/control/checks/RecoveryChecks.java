@@ -2,7 +2,7 @@ package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.function.Consumer;
 
 /** Reports held volumes and an unfinished recovery. */

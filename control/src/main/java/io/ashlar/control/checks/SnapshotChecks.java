@@ -2,10 +2,10 @@ package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.SnapshotSchedule;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.function.Consumer;
 
 /** Checks snapshot limits, and schedules that are late or skip volumes. */

@@ -2,7 +2,7 @@ package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
-import io.ashlar.metadata.state.ScrubMark;
+import io.ashlar.metadata.cluster.ScrubMark;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;

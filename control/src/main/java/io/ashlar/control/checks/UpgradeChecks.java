@@ -1,7 +1,7 @@
 package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas.Condition;
-import io.ashlar.metadata.state.Versions;
+import io.ashlar.metadata.cluster.Versions;
 import java.util.function.Consumer;
 
 /** An upgrade that has begun and is not finished. */

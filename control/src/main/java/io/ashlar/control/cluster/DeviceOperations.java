@@ -10,11 +10,11 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.PgConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,7 @@ public final class DeviceOperations {
                     "give ACTIVE or DRAINING");
         }
         NodeId id = Lookup.node(control.current(), node).id();
-        control.submit(new Command.DrainDevice(id, parse(device), isDraining));
+        control.submit(new ClusterCommand.DrainDevice(id, parse(device), isDraining));
         return request;
     }
 

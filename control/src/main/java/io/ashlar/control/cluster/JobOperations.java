@@ -6,13 +6,13 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.views.JobViews;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -61,7 +61,7 @@ public final class JobOperations {
     public Schemas.Job start(Schemas.StartJob request) {
         ControlState state = control.current();
         JobKind kind = kind(state, request);
-        long id = control.submit(new Command.StartJob(kind, stamps.now())).value();
+        long id = control.submit(new JobCommand.StartJob(kind, stamps.now())).value();
         return show(control.newest(), Long.toString(id));
     }
 
@@ -137,8 +137,8 @@ public final class JobOperations {
                                         "list the volumes with 'ashlar volume list'")));
     }
 
-    public Schemas.Job change(String text, Command.ChangeJob.Wish wish) {
-        control.submit(new Command.ChangeJob(show(text).id(), wish, stamps.now()));
+    public Schemas.Job change(String text, JobCommand.ChangeJob.Wish wish) {
+        control.submit(new JobCommand.ChangeJob(show(text).id(), wish, stamps.now()));
         return show(control.newest(), text);
     }
 }

@@ -2,7 +2,7 @@ package io.ashlar.control.cluster;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.WallClock;
-import io.ashlar.metadata.state.JobStamp;
+import io.ashlar.metadata.model.JobStamp;
 
 /** Stamps a job change with this node and the time, as an operator's request. */
 public record JobStamps(NodeId node, WallClock clock) {

@@ -7,10 +7,10 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionException;
@@ -39,7 +39,7 @@ public final class NodeOperations {
     public Schemas.Node setState(String text, @Nullable String state) {
         AdminState setState = adminState(state);
         NodeRecord node = Lookup.node(control.current(), text);
-        control.submit(new Command.SetAdminState(node.id(), setState, stamps.now()));
+        control.submit(new ClusterCommand.SetAdminState(node.id(), setState, stamps.now()));
         return cluster.node(text);
     }
 
@@ -61,7 +61,7 @@ public final class NodeOperations {
         ControlState state = control.current();
         NodeId successor = Lookup.node(state, Integer.toString(request.by())).id();
         control.submit(
-                new Command.ReplaceNode(Lookup.node(state, text).id(), successor, stamps.now()));
+                new ClusterCommand.ReplaceNode(Lookup.node(state, text).id(), successor, stamps.now()));
         return cluster.node(text);
     }
 
@@ -74,7 +74,7 @@ public final class NodeOperations {
         }
         NodeRecord node = Lookup.node(control.current(), text);
         control.submit(
-                new Command.SetNode(
+                new ClusterCommand.SetNode(
                         node.id(),
                         weight == null ? OptionalInt.empty() : OptionalInt.of(weight),
                         Optional.ofNullable(settings.failureDomain())));
@@ -90,7 +90,7 @@ public final class NodeOperations {
         for (NodeId joined : state.access().nodeKeys().keySet()) {
             if (text.equals(Integer.toString(joined.value()))
                     && !state.nodes().containsKey(joined)) {
-                control.submit(new Command.RemoveNode(joined)); // it never started
+                control.submit(new ClusterCommand.RemoveNode(joined)); // it never started
                 return;
             }
         }
@@ -107,7 +107,7 @@ public final class NodeOperations {
                 takeOut(node);
             }
         }
-        control.submit(new Command.RemoveNode(node));
+        control.submit(new ClusterCommand.RemoveNode(node));
     }
 
     private void takeOut(NodeId node) {

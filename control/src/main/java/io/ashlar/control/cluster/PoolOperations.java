@@ -5,15 +5,16 @@ import io.ashlar.common.ByteSize;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.views.ClusterViews;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Compression;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.planning.Planner;
-import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.Placement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -80,7 +81,7 @@ public final class PoolOperations {
                     "pool " + name + " cannot be placed: " + e.getMessage(),
                     "uncordon a node, or add one with a data device");
         }
-        control.submit(new Command.CreatePool(name, replicas, inSyncMin, compression, placements));
+        control.submit(new ClusterCommand.CreatePool(name, replicas, inSyncMin, compression, placements));
         return named(control.current(), name);
     }
 
@@ -97,7 +98,7 @@ public final class PoolOperations {
         Schemas.Pool pool = named(state, name);
         List<Command> commands = new ArrayList<>();
         if (wanted.placementGroups() != null) {
-            commands.add(new Command.SplitPool(pool.id(), wanted.placementGroups()));
+            commands.add(new ClusterCommand.SplitPool(pool.id(), wanted.placementGroups()));
         }
         if (wanted.replicas() != null || wanted.inSyncMin() != null) {
             int replicas = Objects.requireNonNullElse(wanted.replicas(), pool.replicas());
@@ -106,13 +107,13 @@ public final class PoolOperations {
                 checkSpace(capacity.get(), name, replicas);
             }
             commands.add(
-                    new Command.SetReplicas(
+                    new ClusterCommand.SetReplicas(
                             pool.id(),
                             replicas,
                             Objects.requireNonNullElse(
                                     wanted.inSyncMin(), defaultMinimum(replicas))));
         }
-        compression.ifPresent(each -> commands.add(new Command.CompressPool(pool.id(), each)));
+        compression.ifPresent(each -> commands.add(new ClusterCommand.CompressPool(pool.id(), each)));
         // A command that would be refused goes first, so that nothing is changed.
         commands.stream()
                 .sorted(Comparator.comparing(command -> isApplicable(state, command)))
@@ -163,7 +164,7 @@ public final class PoolOperations {
 
     /** Deletes an empty pool. */
     public void delete(String name) {
-        control.submit(new Command.DeletePool(named(control.current(), name).id()));
+        control.submit(new ClusterCommand.DeletePool(named(control.current(), name).id()));
     }
 
     private static Compression compression(String text) {

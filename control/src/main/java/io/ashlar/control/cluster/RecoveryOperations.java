@@ -6,12 +6,12 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Timestamps;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.StateBackup;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -61,12 +61,12 @@ public final class RecoveryOperations {
                 all
                         ? state.recovery().heldVolumes(state)
                         : names.stream().map(name -> Lookup.volume(state, name)).toList();
-        control.submit(new Command.ReleaseVolumes(volumes.stream().map(VolumeRecord::id).toList()));
+        control.submit(new ClusterCommand.ReleaseVolumes(volumes.stream().map(VolumeRecord::id).toList()));
         return view(control.newest());
     }
 
     public Schemas.RecoveryStatus finish() {
-        control.submit(new Command.FinishRecovery());
+        control.submit(new ClusterCommand.FinishRecovery());
         return view(control.newest());
     }
 

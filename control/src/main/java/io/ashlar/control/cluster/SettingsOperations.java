@@ -3,8 +3,9 @@ package io.ashlar.control.cluster;
 import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.ClusterSettings;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.state.ControlState;
 import java.time.Duration;
 import java.util.Objects;
@@ -58,10 +59,10 @@ public final class SettingsOperations {
         int voters = Objects.requireNonNullElse(request.voters(), state.administration().voters());
         boolean setsVoters = voters != state.administration().voters();
         if (setsVoters) {
-            control.submit(new Command.SetVoters(voters));
+            control.submit(new ClusterCommand.SetVoters(voters));
         }
         if (!setsVoters || !wanted.equals(present)) {
-            control.submit(new Command.ChangeSettings(present, wanted));
+            control.submit(new JobCommand.ChangeSettings(present, wanted));
         }
         return view(control.newest());
     }

@@ -3,9 +3,9 @@ package io.ashlar.control.cluster;
 import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.views.UpgradeViews;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Versions;
 
 /** Shows and finalizes a rolling upgrade. */
 public final class UpgradeOperations {
@@ -34,7 +34,7 @@ public final class UpgradeOperations {
     /** Aims at the newest version of any node, so that a refusal names the nodes that lack it. */
     public Schemas.Finalized finalizeUpgrade() {
         Versions before = control.current().versions();
-        control.submit(new Command.FinalizeUpgrade(before.newestOfAny()));
+        control.submit(new ClusterCommand.FinalizeUpgrade(before.newestOfAny()));
         return new Schemas.Finalized(before.active(), control.newest().versions().active());
     }
 }

@@ -3,7 +3,7 @@ package io.ashlar.control.contents;
 import io.ashlar.common.Clock;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;

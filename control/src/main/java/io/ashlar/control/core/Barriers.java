@@ -1,10 +1,10 @@
 package io.ashlar.control.core;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,9 +1,9 @@
 package io.ashlar.control.core;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.metadata.access.Role;
+import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Projects;
-import io.ashlar.metadata.state.Role;
 
 /**
  * The sender of a request.

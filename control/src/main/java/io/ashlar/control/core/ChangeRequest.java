@@ -1,11 +1,12 @@
 package io.ashlar.control.core;
 
-import io.ashlar.metadata.command.AdminRequest;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.AdminRequest;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -137,7 +138,7 @@ public final class ChangeRequest {
 
     /** Tags a command with this request. */
     Command with(Command command) {
-        return new Command.Administer(toAdminRequest(), command);
+        return new AccessCommand.Administer(toAdminRequest(), command);
     }
 
     /** Counts an applied command, or a step that another node has run and audited. */

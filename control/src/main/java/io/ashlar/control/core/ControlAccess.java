@@ -1,10 +1,12 @@
 package io.ashlar.control.core;
 
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.command.Shares;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.state.ControlState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -135,7 +137,7 @@ public final class ControlAccess {
                         .filter(change -> !change.isDryRun())
                         .map(change -> change.with(confined))
                         .orElse(confined);
-        Shares.refusalBeforeFinalize(unfiltered(), step)
+        ControlStateMachine.refusalBeforeFinalize(unfiltered(), step)
                 .ifPresent(rejected -> {
                     throw ControlException.of(rejected);
                 });
@@ -144,7 +146,7 @@ public final class ControlAccess {
     /** Like {@link #submit}, but not as a step of the current request. */
     public Outcome.Applied submitPlain(Command command) {
         return send(
-                command instanceof Command.ConcludeRequest ? command : conditions().apply(command));
+                command instanceof AccessCommand.ConcludeRequest ? command : conditions().apply(command));
     }
 
     /**
@@ -154,8 +156,8 @@ public final class ControlAccess {
         String project = ProjectContext.project();
         boolean keepsMappings = KEEPS_MAPPINGS.orElse(false);
         return command -> {
-            Command kept = keepsMappings ? new Command.KeepMappings(command) : command;
-            return project.isEmpty() ? kept : new Command.InProject(project, kept);
+            Command kept = keepsMappings ? new HostCommand.KeepMappings(command) : command;
+            return project.isEmpty() ? kept : new ProjectCommand.InProject(project, kept);
         };
     }
 

@@ -2,7 +2,7 @@ package io.ashlar.control.core;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.backup.store.StorageException;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /** An operation's failure, with a machine-readable code, a message and a remedy. */

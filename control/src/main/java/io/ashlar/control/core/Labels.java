@@ -1,6 +1,7 @@
 package io.ashlar.control.core;
 
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -44,7 +45,7 @@ public record Labels(SortedMap<String, String> set, SortedSet<String> removed) {
 
     /** Without labels, the command stays one that format version 1 accepts. */
     public Command applyTo(Command creation) {
-        return set.isEmpty() ? creation : new Command.CreateLabeled(creation, set);
+        return set.isEmpty() ? creation : new SnapshotCommand.CreateLabeled(creation, set);
     }
 
     public boolean areIn(Map<String, String> present) {

@@ -3,7 +3,7 @@ package io.ashlar.control.core;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord;
 import java.util.Collection;
 import java.util.Map;
 

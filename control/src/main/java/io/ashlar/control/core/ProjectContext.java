@@ -1,8 +1,8 @@
 package io.ashlar.control.core;
 
+import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ProjectView;
-import io.ashlar.metadata.state.Projects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

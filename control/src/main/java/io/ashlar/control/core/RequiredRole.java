@@ -1,10 +1,16 @@
 package io.ashlar.control.core;
 
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.Role;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.Role;
 
 /**
  * The least role that may cause a command, whichever route submits it. This check follows that of
@@ -15,40 +21,40 @@ final class RequiredRole {
 
     static Role of(ControlState state, Command command) {
         return switch (command) {
-            case Command.StartJob start -> of(start.kind());
-            case Command.ChangeJob change -> {
+            case JobCommand.StartJob start -> of(start.kind());
+            case JobCommand.ChangeJob change -> {
                 JobRecord job = state.jobs().all().get(change.job());
                 // A job that this view lacks may exist when the command is applied.
                 yield job == null ? Role.ADMIN : of(job.kind());
             }
-            case Command.SetAdminState _,
-                    Command.SetNode _,
-                    Command.DrainDevice _,
-                    Command.ReplaceNode _,
-                    Command.RemoveNode _,
-                    Command.SetNodeKey _,
-                    Command.CreatePool _,
-                    Command.CompressPool _,
-                    Command.SplitPool _,
-                    Command.SetReplicas _,
-                    Command.DeletePool _,
-                    Command.ChangeSettings _,
-                    Command.SetVoters _,
-                    Command.FinalizeUpgrade _,
-                    Command.CreateProject _,
-                    Command.SetQuotas _,
-                    Command.DeleteProject _,
-                    Command.AssignHost _,
-                    Command.SetMirrorPeer _,
-                    Command.DeleteMirrorPeer _,
-                    Command.SetBackupRepository _,
-                    Command.DeleteBackupRepository _,
-                    Command.CreateToken _,
-                    Command.IssueToken _,
-                    Command.RevokeToken _,
-                    Command.RevokeTokenTree _,
-                    Command.ReleaseVolumes _,
-                    Command.FinishRecovery _ ->
+            case ClusterCommand.SetAdminState _,
+                    ClusterCommand.SetNode _,
+                    ClusterCommand.DrainDevice _,
+                    ClusterCommand.ReplaceNode _,
+                    ClusterCommand.RemoveNode _,
+                    AccessCommand.SetNodeKey _,
+                    ClusterCommand.CreatePool _,
+                    ClusterCommand.CompressPool _,
+                    ClusterCommand.SplitPool _,
+                    ClusterCommand.SetReplicas _,
+                    ClusterCommand.DeletePool _,
+                    JobCommand.ChangeSettings _,
+                    ClusterCommand.SetVoters _,
+                    ClusterCommand.FinalizeUpgrade _,
+                    ProjectCommand.CreateProject _,
+                    ProjectCommand.SetQuotas _,
+                    ProjectCommand.DeleteProject _,
+                    ProjectCommand.AssignHost _,
+                    MirrorCommand.SetMirrorPeer _,
+                    MirrorCommand.DeleteMirrorPeer _,
+                    BackupCommand.SetBackupRepository _,
+                    BackupCommand.DeleteBackupRepository _,
+                    AccessCommand.CreateToken _,
+                    AccessCommand.IssueToken _,
+                    AccessCommand.RevokeToken _,
+                    AccessCommand.RevokeTokenTree _,
+                    ClusterCommand.ReleaseVolumes _,
+                    ClusterCommand.FinishRecovery _ ->
                     Role.ADMIN;
             default -> Role.OPERATOR;
         };

@@ -1,11 +1,11 @@
 package io.ashlar.control.health;
 
-import io.ashlar.metadata.state.BackupBook;
-import io.ashlar.metadata.state.BackupPolicy;
-import io.ashlar.metadata.state.BackupRun;
-import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.backups.BackupBook;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupRun;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;

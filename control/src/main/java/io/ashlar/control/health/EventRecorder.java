@@ -8,12 +8,12 @@ import io.ashlar.control.checks.Subjects;
 import io.ashlar.control.cluster.ClusterOperations;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.tasks.Task;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.ClusterEvent;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.health.ClusterEvent;
+import io.ashlar.metadata.health.EventLog;
+import io.ashlar.metadata.health.HealthCommand;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.EventLog;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.NodeRecord;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,7 +57,7 @@ public final class EventRecorder {
         EventLog log = state.administration().eventLog();
         List<ClusterEvent> present = present(survey, log);
         if (!log.withPresent(present, survey.nowMillis()).equals(log)) {
-            control.submitPlain(new Command.NoteConditions(present, survey.nowMillis()));
+            control.submitPlain(new HealthCommand.NoteConditions(present, survey.nowMillis()));
         }
     }
 

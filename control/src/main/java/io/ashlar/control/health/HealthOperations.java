@@ -12,10 +12,10 @@ import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.control.core.Timestamps;
 import io.ashlar.control.views.ProjectViews;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.ClusterEvent;
+import io.ashlar.metadata.health.ClusterEvent;
+import io.ashlar.metadata.health.HealthCommand;
+import io.ashlar.metadata.health.HealthMute;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.HealthMute;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -78,13 +78,13 @@ public final class HealthOperations {
         }
         long now = control.env().millis();
         var mute = new HealthMute(known(code), subject(request.subject()), now + seconds * 1000);
-        control.submit(new Command.MuteHealth(mute, now));
+        control.submit(new HealthCommand.MuteHealth(mute, now));
         return HealthChecks.view(mute);
     }
 
     public void unmute(String code, @Nullable String subject) {
         var mute = new HealthMute(known(code), subject(subject), 0);
-        control.submit(new Command.MuteHealth(mute, control.env().millis()));
+        control.submit(new HealthCommand.MuteHealth(mute, control.env().millis()));
     }
 
     private static String known(String code) {

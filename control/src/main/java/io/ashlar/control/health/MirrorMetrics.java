@@ -1,7 +1,7 @@
 package io.ashlar.control.health;
 
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorBook;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorBook;
 import java.util.function.ToLongFunction;
 
 /** The state of mirrors, in Prometheus' text format. */

@@ -1,7 +1,7 @@
 package io.ashlar.control.health;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoKind;
 import io.ashlar.volume.IoSample;
 import io.ashlar.volume.LatencyBuckets;

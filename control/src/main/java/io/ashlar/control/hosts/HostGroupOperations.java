@@ -9,10 +9,10 @@ import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.control.views.ClusterViews;
 import io.ashlar.control.volumes.Unmapping;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.HostGroup;
+import io.ashlar.metadata.hosts.MappingTarget;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.HostGroup;
-import io.ashlar.metadata.state.MappingTarget;
 import java.util.List;
 
 /** Requests about host groups, their members and their mappings. */
@@ -47,22 +47,22 @@ public final class HostGroupOperations {
         if (name == null || name.isBlank()) {
             throw ControlException.invalid("'name' is missing", "give the host group a name");
         }
-        control.submit(new Command.CreateHostGroup(name));
+        control.submit(new HostCommand.CreateHostGroup(name));
         return show(name);
     }
 
     public void delete(String name) {
-        control.submit(new Command.DeleteHostGroup(name));
+        control.submit(new HostCommand.DeleteHostGroup(name));
     }
 
     public Schemas.HostGroup add(String name, String host) {
-        control.submit(new Command.JoinHostGroup(name, InitiatorName.parse(host)));
+        control.submit(new HostCommand.JoinHostGroup(name, InitiatorName.parse(host)));
         return show(name);
     }
 
     public void remove(String name, String host) {
         unmapping.submit(
-                new Command.LeaveHostGroup(name, InitiatorName.parse(host)),
+                new HostCommand.LeaveHostGroup(name, InitiatorName.parse(host)),
                 _ -> {
                     HostGroup group =
                             control.unfiltered().hostGroups().get(ProjectContext.qualified(name));
@@ -76,6 +76,6 @@ public final class HostGroupOperations {
 
     public void unmap(String name, String volume) {
         VolumeId id = Lookup.volume(control.current(), volume).id();
-        unmapping.submit(new Command.UnmapVolumeFromGroup(name, id), id);
+        unmapping.submit(new HostCommand.UnmapVolumeFromGroup(name, id), id);
     }
 }

@@ -8,10 +8,10 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.views.ClusterViews;
 import io.ashlar.control.volumes.Unmapping;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.hosts.MappingTarget;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.metadata.state.MappingTarget;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -54,7 +54,7 @@ public final class HostOperations {
                             + " /etc/iscsi/initiatorname.iscsi, and for NVMe in"
                             + " /etc/nvme/hostnqn");
         }
-        control.submit(new Command.CreateHost(name));
+        control.submit(new HostCommand.CreateHost(name));
         return show(name);
     }
 
@@ -66,14 +66,14 @@ public final class HostOperations {
                     "copy what the host has in /etc/nvme/hostnqn, such as nqn.2014-08.org.nvmexpress:uuid:...");
         }
         new Lockouts(control).checkNewNqn(name, nqn, force);
-        control.submit(new Command.SetNqn(name, nqn, true));
+        control.submit(new HostCommand.SetNqn(name, nqn, true));
         return show(name);
     }
 
     public Schemas.Host removeNqn(String host, String nqn) {
         String name = InitiatorName.parse(host);
         unmapping.submit(
-                new Command.SetNqn(name, nqn, false),
+                new HostCommand.SetNqn(name, nqn, false),
                 state -> state.hosts().containsKey(name) ? mappedTo(name) : List.of());
         return show(name);
     }
@@ -88,7 +88,7 @@ public final class HostOperations {
     /** Answers a fence only when none of the host's I/O can take effect any more. */
     public Schemas.Host fence(String host, boolean isFenced) {
         String name = InitiatorName.parse(host);
-        control.submit(new Command.FenceHost(name, isFenced));
+        control.submit(new HostCommand.FenceHost(name, isFenced));
         if (isFenced) {
             control.current();
             // All volumes that it may have seen; an unmap that ended with not_fenced must be
@@ -103,7 +103,7 @@ public final class HostOperations {
     }
 
     public void delete(String name) {
-        control.submit(new Command.DeleteHost(InitiatorName.parse(name)));
+        control.submit(new HostCommand.DeleteHost(InitiatorName.parse(name)));
     }
 
     public List<Schemas.Mapping> mappings() {
@@ -119,7 +119,7 @@ public final class HostOperations {
 
     public void unmap(String host, String volume) {
         VolumeId id = Lookup.volume(control.current(), volume).id();
-        unmapping.submit(new Command.UnmapVolume(InitiatorName.parse(host), id), id);
+        unmapping.submit(new HostCommand.UnmapVolume(InitiatorName.parse(host), id), id);
     }
 
     /** Maps a volume to every host, registered or not. */
@@ -129,6 +129,6 @@ public final class HostOperations {
 
     public void unmapFromEvery(String volume) {
         VolumeId id = Lookup.volume(control.current(), volume).id();
-        unmapping.submit(new Command.UnmapFromEveryHost(id), id);
+        unmapping.submit(new HostCommand.UnmapFromEveryHost(id), id);
     }
 }

@@ -12,9 +12,9 @@ import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.control.access.KeyOperations;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.HostRecord;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.HostRecord;
+import io.ashlar.metadata.model.Outcome;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +58,7 @@ public final class HostSecretOperations {
         if (lockouts.hasVolumesToLose(name)) {
             lockouts.checkSecrets(name, before -> before.with(sealed), force);
         }
-        control.submit(new Command.SealChap(name, sealed));
+        control.submit(new HostCommand.SealChap(name, sealed));
         return hosts.show(name);
     }
 
@@ -78,7 +78,7 @@ public final class HostSecretOperations {
     public Schemas.Host removeChap(String host, boolean force) {
         String name = InitiatorName.parse(host);
         lockouts.checkSecrets(name, before -> before.withClear(Optional.empty()), force);
-        control.submit(new Command.SetChap(name, Optional.empty()));
+        control.submit(new HostCommand.SetChap(name, Optional.empty()));
         return hosts.show(name);
     }
 
@@ -136,7 +136,7 @@ public final class HostSecretOperations {
                 control.current().hosts().getOrDefault(name, new HostRecord(name)).nvme();
         SealedNvmeKeys after = change.apply(before);
         lockouts.checkSecrets(name, known -> known.with(after), force);
-        control.submit(new Command.SetNvmeKeys(name, before, after));
+        control.submit(new HostCommand.SetNvmeKeys(name, before, after));
         return hosts.show(name);
     }
 }

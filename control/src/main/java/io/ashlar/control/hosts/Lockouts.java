@@ -2,8 +2,8 @@ package io.ashlar.control.hosts;
 
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
+import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.HostRecord;
 import java.util.function.UnaryOperator;
 
 /** Refuses unforced changes that leave a host without a secret for a protocol that it may use. */

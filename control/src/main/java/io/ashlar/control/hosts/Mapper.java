@@ -8,13 +8,15 @@ import io.ashlar.control.core.Lookup;
 import io.ashlar.control.views.ClusterViews;
 import io.ashlar.control.volumes.Unmapping;
 import io.ashlar.control.volumes.VolumeOperations;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.hosts.MappingMode;
+import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.metadata.state.MappingBook;
-import io.ashlar.metadata.state.MappingMode;
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
 import java.util.Objects;
 
@@ -39,10 +41,10 @@ public final class Mapper {
         boolean isSnapshot = separator >= 0;
         VolumeRecord volume =
                 Lookup.volume(state, isSnapshot ? name.substring(0, separator) : name);
-        Command.MapWithMode mapping = mapping(target, volume.id(), isSnapshot, request);
+        HostCommand.MapWithMode mapping = mapping(target, volume.id(), isSnapshot, request);
         Command command =
                 isSnapshot
-                        ? new Command.MapSnapshot(
+                        ? new SnapshotCommand.MapSnapshot(
                                 mapping,
                                 Lookup.snapshot(volume, name.substring(separator + 1)).layer(),
                                 volumes.owner(state))
@@ -61,7 +63,7 @@ public final class Mapper {
                 ClusterViews.flag(mode.isExclusive()));
     }
 
-    private static Command.MapWithMode mapping(
+    private static HostCommand.MapWithMode mapping(
             MappingTarget target,
             VolumeId volume,
             boolean isSnapshot,
@@ -78,7 +80,7 @@ public final class Mapper {
             throw ControlException.invalid(
                     "a snapshot can only be mapped read-only", "clone it to get a writable volume");
         }
-        return new Command.MapWithMode(
+        return new HostCommand.MapWithMode(
                 target,
                 volume,
                 lun,
@@ -90,7 +92,7 @@ public final class Mapper {
      * Until the upgrade is finalized, a mapping without options uses the commands of format version
      * 1.
      */
-    private static Command compatible(Command.MapWithMode mapping, ControlState state) {
+    private static Command compatible(HostCommand.MapWithMode mapping, ControlState state) {
         if (mapping.formatVersion() <= state.versions().active()
                 || mapping.avoidsFreedLuns()
                 || !mapping.mode().equals(MappingMode.DEFAULT)) {
@@ -98,9 +100,9 @@ public final class Mapper {
         }
         String name = mapping.target().name();
         return switch (mapping.target().kind()) {
-            case HOST -> new Command.MapVolume(new Mapping(name, mapping.volume(), mapping.lun()));
-            case GROUP -> new Command.MapVolumeToGroup(name, mapping.volume(), mapping.lun());
-            case ANY_HOST -> new Command.MapToEveryHost(mapping.volume(), mapping.lun());
+            case HOST -> new HostCommand.MapVolume(new Mapping(name, mapping.volume(), mapping.lun()));
+            case GROUP -> new HostCommand.MapVolumeToGroup(name, mapping.volume(), mapping.lun());
+            case ANY_HOST -> new HostCommand.MapToEveryHost(mapping.volume(), mapping.lun());
         };
     }
 }

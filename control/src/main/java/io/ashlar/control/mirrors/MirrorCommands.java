@@ -8,12 +8,13 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.volumes.VolumeOperations;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.Names;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -38,7 +39,7 @@ public final class MirrorCommands {
      */
     public void submit(Mirror mirror, long expectedRevision, MirrorChange change) {
         Function<SortedMap<VolumeId, Long>, Command> command =
-                held -> new Command.ChangeMirror(mirror.id(), expectedRevision, held, change);
+                held -> new MirrorCommand.ChangeMirror(mirror.id(), expectedRevision, held, change);
         List<VolumeRecord> held =
                 mirror.volumes().keySet().stream()
                         .map(control.newest().volumes()::get)
@@ -80,7 +81,7 @@ public final class MirrorCommands {
     /** Throws what {@link #submit} would, for a change that needs no barrier. */
     public void check(Mirror mirror, MirrorChange change) {
         control.check(
-                new Command.ChangeMirror(mirror.id(), 0, Collections.emptySortedMap(), change));
+                new MirrorCommand.ChangeMirror(mirror.id(), 0, Collections.emptySortedMap(), change));
     }
 
     /** The command that creates the copy of a peer's volume. */

@@ -8,13 +8,13 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorPeer;
+import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorExtras;
-import io.ashlar.metadata.state.MirrorPeer;
-import io.ashlar.metadata.state.Names;
+import io.ashlar.metadata.state.MirrorQueries;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,7 +43,7 @@ final class MirrorDefinitions {
         }
         String peer = request.peer() != null ? request.peer() : onlyPeer(state);
         var command =
-                new Command.CreateMirror(
+                new MirrorCommand.CreateMirror(
                         name,
                         control.env().newId(),
                         peer,
@@ -68,7 +68,7 @@ final class MirrorDefinitions {
         control.submit(command);
         if (hasSnapshots) {
             control.submit(
-                    new Command.ChangeMirror(
+                    new MirrorCommand.ChangeMirror(
                             command.id(),
                             0,
                             Collections.emptySortedMap(),
@@ -81,7 +81,7 @@ final class MirrorDefinitions {
             ControlState state, String peer, UUID mirror, String name, String pool) {
         String problem = "mirroring snapshots needs format version 3 on both clusters";
         String remedy = "upgrade them, and run 'ashlar upgrade finalize'";
-        if (!MirrorExtras.areActive(state)) {
+        if (!MirrorQueries.hasExtras(state)) {
             throw ControlException.conflict("format_version", problem, remedy);
         }
         PeerClient client = services.peers().of(peer);

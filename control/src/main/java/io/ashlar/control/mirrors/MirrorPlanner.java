@@ -4,11 +4,12 @@ import io.ashlar.api.Schemas.PeerExtras;
 import io.ashlar.api.Schemas.PeerPoint;
 import io.ashlar.api.Schemas.PeerReport;
 import io.ashlar.api.Schemas.PeerVolume;
-import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.Mirror.Role;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorPoint;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.Mirror.Role;
-import io.ashlar.metadata.state.MirrorPoint;
+import io.ashlar.metadata.state.MirrorQueries;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -124,7 +125,7 @@ final class MirrorPlanner {
                                 .filter(at -> at > 0)
                                 .orElse(0))
                 .stream()
-                .anyMatch(point -> !point.isNeededByPoolMove(state));
+                .anyMatch(point -> !MirrorQueries.isNeededByPoolMove(state, point));
     }
 
     private boolean isReceiving(MirrorPoint point) {

@@ -2,8 +2,8 @@ package io.ashlar.control.mirrors;
 
 import io.ashlar.api.Schemas.PeerPoint;
 import io.ashlar.control.core.Environment;
+import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mirror;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;

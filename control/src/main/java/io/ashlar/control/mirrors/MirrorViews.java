@@ -5,11 +5,10 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.control.checks.MirrorChecks;
 import io.ashlar.control.checks.MirrorGaps;
 import io.ashlar.control.core.Timestamps;
-import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.Mirror.Role;
+import io.ashlar.metadata.mirrors.MirrorPoint;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.Mirror.Role;
-import io.ashlar.metadata.state.MirrorPoint;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -33,7 +32,7 @@ final class MirrorViews {
                 mirror.role().label(),
                 summary(mirror, now),
                 mirror.volumes().keySet().stream()
-                        .map(id -> VolumeRules.present(state, id).name())
+                        .map(id -> state.volume(id).name())
                         .toList(),
                 settings.rpoSeconds(),
                 settings.bytesPerSecond(),
@@ -99,7 +98,7 @@ final class MirrorViews {
         long done = 0;
         long total = 0;
         for (VolumeId id : mirror.volumes().keySet()) {
-            long bytes = VolumeRules.present(state, id).bytes();
+            long bytes = state.volume(id).bytes();
             done += Math.min(bytes, cursor.offsetIn(id));
             total += bytes;
         }

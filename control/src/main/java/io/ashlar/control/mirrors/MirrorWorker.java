@@ -7,12 +7,12 @@ import io.ashlar.common.WallClock;
 import io.ashlar.control.contents.Pacer;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.tasks.Task;
-import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorObservations;
+import io.ashlar.metadata.mirrors.MirrorSnapshot;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorExtras;
-import io.ashlar.metadata.state.MirrorObservations;
-import io.ashlar.metadata.state.MirrorSnapshot;
+import io.ashlar.metadata.state.MirrorQueries;
 import java.time.Duration;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -165,7 +165,7 @@ public final class MirrorWorker {
     /** Returns whether it has changed the mirror. */
     private boolean observe(ControlState state, Mirror mirror, MirrorObservations observed) {
         boolean isNew =
-                MirrorExtras.areActive(state) && !observed.equals(mirror.extras().observed());
+                MirrorQueries.hasExtras(state) && !observed.equals(mirror.extras().observed());
         if (isNew) {
             services.commands()
                     .submit(mirror, mirror.revision(), new MirrorChange.Observe(observed));
@@ -237,7 +237,7 @@ public final class MirrorWorker {
         failures.onFailure();
         if (work.snapshots().isEmpty()) {
             if (failures.wantsNewerPoint()
-                    && MirrorExtras.areActive(state)
+                    && MirrorQueries.hasExtras(state)
                     && !mirror.extras().isStalled()) {
                 services.commands().submit(mirror, 0, new MirrorChange.Stall(work.id()));
             }

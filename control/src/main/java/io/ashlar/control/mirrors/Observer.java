@@ -4,12 +4,11 @@ import io.ashlar.api.Schemas.PeerExtras;
 import io.ashlar.api.Schemas.PeerReport;
 import io.ashlar.api.Schemas.PeerVolume;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorAttributes;
+import io.ashlar.metadata.mirrors.MirrorObservations;
+import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorAttributes;
-import io.ashlar.metadata.state.MirrorObservations;
-import io.ashlar.metadata.state.Projects;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -60,7 +59,7 @@ final class Observer {
                     .ifPresent(id -> {
                         MirrorAttributes sent = areMirrored ? atPoint.get(id) : null;
                         String expected =
-                                sent == null ? VolumeRules.present(state, id).name() : sent.name();
+                                sent == null ? state.volume(id).name() : sent.name();
                         if (!expected.equals(volume.name())
                                 && Projects.isWellFormed(volume.name())) {
                             names.put(id, volume.name());

@@ -8,12 +8,12 @@ import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Timestamps;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorPeer;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorPeer;
-import io.ashlar.metadata.state.Names;
 import io.ashlar.security.PeerInvitation;
 import io.ashlar.security.Secrets;
 import java.net.URI;
@@ -83,7 +83,7 @@ public final class PairingOperations {
         long expires = control.env().millis() + INVITATION_LIFE.toMillis();
         var stored = new MirrorPeer.Invitation(Secrets.hash(invitation.token()), expires);
         control.submitPlain(
-                new Command.SetMirrorPeer(
+                new MirrorCommand.SetMirrorPeer(
                         new MirrorPeer(name, Optional.of(stored), former.flatMap(MirrorPeer::link)),
                         former));
         return new Schemas.PeerInvitation(invitation.text(), Timestamps.of(expires));
@@ -106,7 +106,7 @@ public final class PairingOperations {
                         invitation.caFingerprint(),
                         token);
         var command =
-                new Command.SetMirrorPeer(
+                new MirrorCommand.SetMirrorPeer(
                         new MirrorPeer(name, Optional.empty(), Optional.of(link)), find(name));
         control.check(command); // before the invitation is used up
         try (PeerClient peer = connector.connect(name, link, invitation.token())) {
@@ -144,7 +144,7 @@ public final class PairingOperations {
                         String.valueOf(pairing.caFingerprint()),
                         token);
         control.submitPlain(
-                new Command.SetMirrorPeer(
+                new MirrorCommand.SetMirrorPeer(
                         new MirrorPeer(caller.name(), Optional.empty(), Optional.of(link)),
                         invited));
         return link.cluster();
@@ -175,7 +175,7 @@ public final class PairingOperations {
         MirrorPeer.Link link =
                 PeerClients.link(state, name).withAddresses(checked(request.addresses()));
         MirrorPeer former = Objects.requireNonNull(state.mirrors().peers().get(name));
-        control.submit(new Command.SetMirrorPeer(former.with(link), Optional.of(former)));
+        control.submit(new MirrorCommand.SetMirrorPeer(former.with(link), Optional.of(former)));
         return view(former.with(link));
     }
 
@@ -188,7 +188,7 @@ public final class PairingOperations {
                         "delete it first, or revoke the token with --force");
             }
         }
-        control.submit(new Command.DeleteMirrorPeer(name));
+        control.submit(new MirrorCommand.DeleteMirrorPeer(name));
     }
 
     private List<String> ownAddresses(@Nullable List<String> given) {

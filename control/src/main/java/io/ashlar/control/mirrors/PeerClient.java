@@ -1,8 +1,8 @@
 package io.ashlar.control.mirrors;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.metadata.command.MirrorLimits;
-import io.ashlar.metadata.state.MirrorPeer;
+import io.ashlar.metadata.mirrors.MirrorLimits;
+import io.ashlar.metadata.mirrors.MirrorPeer;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

@@ -7,11 +7,11 @@ import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorExtras;
+import io.ashlar.metadata.state.MirrorQueries;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +73,7 @@ public final class PeerOperations {
         Optional<Mirror> known =
                 control.current().mirrors().withId(id).filter(mirror -> mirror.peer().equals(peer));
         var create =
-                new Command.CreateMirror(
+                new MirrorCommand.CreateMirror(
                         offer.name(),
                         id,
                         peer,
@@ -85,7 +85,7 @@ public final class PeerOperations {
                 control.check(create);
             }
             if (Boolean.TRUE.equals(offer.snapshots())
-                    && !MirrorExtras.areActive(control.newest())) {
+                    && !MirrorQueries.hasExtras(control.newest())) {
                 throw ControlException.invalid(
                         "it cannot receive snapshots", "run 'ashlar upgrade finalize' there");
             }
@@ -106,7 +106,7 @@ public final class PeerOperations {
         Set<VolumeId> volumes = new TreeSet<>();
         if (!mirror.extras().attributes().isEmpty()) {
             volumes.addAll(mirror.volumes().keySet());
-            volumes.addAll(mirror.extras().unclaimedCopies(control.newest()));
+            volumes.addAll(MirrorQueries.unclaimedCopies(control.newest(), mirror));
         }
         return volumes;
     }

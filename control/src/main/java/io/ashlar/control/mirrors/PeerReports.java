@@ -7,14 +7,14 @@ import io.ashlar.api.Schemas.PeerReport;
 import io.ashlar.api.Schemas.PeerVolume;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.checks.MirrorGaps;
-import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.Mirror.Role;
+import io.ashlar.metadata.mirrors.MirrorExtras;
+import io.ashlar.metadata.mirrors.MirrorPoint;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.Mirror.Role;
-import io.ashlar.metadata.state.MirrorExtras;
-import io.ashlar.metadata.state.MirrorPoint;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.state.MirrorQueries;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +43,7 @@ public final class PeerReports {
                 !mirror.verification().mismatch().isEmpty(),
                 mirror.problems().error(),
                 mirror.pool(),
-                MirrorExtras.areActive(state) ? extras(state, mirror) : null);
+                MirrorQueries.hasExtras(state) ? extras(state, mirror) : null);
     }
 
     private static PeerExtras extras(ControlState state, Mirror mirror) {
@@ -63,8 +63,8 @@ public final class PeerReports {
                 !extras.attributes().isEmpty(),
                 mirror.transfer().map(Mirror.Transfer::point).orElse(null),
                 extras.isStalled(),
-                mirror.backedUp(state).stream().map(mirror.volumes()::get).toList(),
-                mirror.scheduled(state).stream().map(mirror.volumes()::get).toList(),
+                MirrorQueries.backedUp(state, mirror).stream().map(mirror.volumes()::get).toList(),
+                MirrorQueries.scheduled(state, mirror).stream().map(mirror.volumes()::get).toList(),
                 MirrorGaps.forPeer(state, mirror),
                 extras.hasSnapshots(),
                 digests,
@@ -91,7 +91,7 @@ public final class PeerReports {
     public static List<PeerVolume> volumes(ControlState state, Map<VolumeId, UUID> keys) {
         List<PeerVolume> all = new ArrayList<>();
         keys.forEach((id, key) -> {
-            VolumeRecord volume = VolumeRules.present(state, id);
+            VolumeRecord volume = state.volume(id);
             all.add(
                     new PeerVolume(
                             key,
@@ -107,7 +107,7 @@ public final class PeerReports {
         SortedMap<UUID, Long> sizes = new TreeMap<>();
         mirror.volumes()
                 .forEach((id, key) -> {
-                    SnapshotRecord snapshot = point.snapshotOf(VolumeRules.present(state, id));
+                    SnapshotRecord snapshot = point.snapshotOf(state.volume(id));
                     if (snapshot != null) {
                         sizes.put(key, snapshot.bytes());
                     }

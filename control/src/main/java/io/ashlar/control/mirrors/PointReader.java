@@ -7,10 +7,9 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.control.contents.SnapshotContents;
 import io.ashlar.control.contents.TransferThrottle;
 import io.ashlar.control.core.ControlAccess;
-import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.replication.BlockGroups;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -35,7 +34,7 @@ public final class PointReader {
             return mirror.volume(key)
                     .flatMap(id ->
                             mirror.point(point)
-                                    .map(found -> found.snapshotOf(VolumeRules.present(state, id)))
+                                    .map(found -> found.snapshotOf(state.volume(id)))
                                     .or(() ->
                                             mirror.extras().hasSnapshots()
                                                     ? UserSnapshots.find(state, id, point)

@@ -7,14 +7,13 @@ import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.contents.Pacer;
-import io.ashlar.metadata.command.MirrorChange;
-import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorIncoming;
+import io.ashlar.metadata.mirrors.MirrorSnapshot;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ImportRecord;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorIncoming;
-import io.ashlar.metadata.state.MirrorSnapshot;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.ImportRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -98,10 +97,10 @@ final class PointReceiver implements AutoCloseable {
                 .forEach((id, key) -> {
                     ImportRecord running = state.imports().running().get(id);
                     if (running != null) {
-                        sizes.put(id, VolumeRules.present(state, id).bytes());
+                        sizes.put(id, state.volume(id).bytes());
                         targets.add(
                                 new Target(
-                                        VolumeRules.present(state, id),
+                                        state.volume(id),
                                         new PeerClient.Remote(mirror.id(), source, key),
                                         Optional.ofNullable(incoming.bases().get(id))
                                                 .map(MirrorIncoming.Base::reference)

@@ -2,14 +2,13 @@ package io.ashlar.control.mirrors;
 
 import io.ashlar.api.Schemas.PeerSnapshot;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.MirrorChange;
-import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorIncoming;
+import io.ashlar.metadata.mirrors.MirrorSnapshot;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorIncoming;
-import io.ashlar.metadata.state.MirrorSnapshot;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +37,7 @@ final class SnapshotComparison {
 
     SnapshotComparison(ControlState state, Mirror mirror, VolumeId id, List<PeerSnapshot> theirs) {
         this.mirror = mirror;
-        this.volume = VolumeRules.present(state, id);
+        this.volume = state.volume(id);
         this.theirs = theirs;
         UserSnapshots.list(state, id).forEach(each -> own.put(UserSnapshots.reference(each), each));
     }

@@ -3,13 +3,12 @@ package io.ashlar.control.mirrors;
 import io.ashlar.api.Schemas.PeerSnapshot;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.Lookup;
-import io.ashlar.metadata.command.VolumeRules;
-import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.mirrors.MirrorPoint;
+import io.ashlar.metadata.mirrors.MirrorSnapshot;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.MirrorPoint;
-import io.ashlar.metadata.state.MirrorSnapshot;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +29,7 @@ public final class UserSnapshots {
 
     /** Oldest first. */
     public static List<PeerSnapshot> list(ControlState state, VolumeId id) {
-        VolumeRecord volume = VolumeRules.present(state, id);
+        VolumeRecord volume = state.volume(id);
         return of(volume).map(snapshot -> view(state, volume, snapshot)).toList();
     }
 
@@ -60,7 +59,7 @@ public final class UserSnapshots {
     }
 
     static Optional<SnapshotRecord> find(ControlState state, VolumeId id, UUID reference) {
-        VolumeRecord volume = VolumeRules.present(state, id);
+        VolumeRecord volume = state.volume(id);
         return of(volume).toList().reversed().stream()
                 .filter(snapshot -> reference(view(state, volume, snapshot)).equals(reference))
                 .findFirst();
@@ -69,7 +68,7 @@ public final class UserSnapshots {
     /** Changes whenever the {@link #list} does. */
     static UUID digest(ControlState state, VolumeId id) {
         StringBuilder text = new StringBuilder();
-        of(VolumeRules.present(state, id))
+        of(state.volume(id))
                 .forEach(each ->
                         text.append(
                                 List.of(

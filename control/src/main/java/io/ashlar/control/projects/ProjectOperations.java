@@ -5,8 +5,8 @@ import io.ashlar.common.InitiatorName;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.views.ProjectViews;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.ProjectAmounts;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.ProjectCommand;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -45,21 +45,21 @@ public final class ProjectOperations {
         var quotas =
                 Objects.requireNonNullElse(
                         request.quotas(), new Schemas.Quotas(null, null, null, null));
-        control.submit(new Command.CreateProject(name, amounts(quotas)));
+        control.submit(new ProjectCommand.CreateProject(name, amounts(quotas)));
         return show(name);
     }
 
     public void delete(String name) {
-        control.submit(new Command.DeleteProject(name));
+        control.submit(new ProjectCommand.DeleteProject(name));
     }
 
     public Schemas.Project setQuotas(String name, Schemas.Quotas quotas) {
-        control.submit(new Command.SetQuotas(name, amounts(quotas)));
+        control.submit(new ProjectCommand.SetQuotas(name, amounts(quotas)));
         return show(name);
     }
 
     public Schemas.Project assign(String name, String host, boolean isMember) {
-        control.submit(new Command.AssignHost(name, InitiatorName.parse(host), isMember));
+        control.submit(new ProjectCommand.AssignHost(name, InitiatorName.parse(host), isMember));
         return show(name);
     }
 

@@ -10,10 +10,10 @@ import io.ashlar.control.core.Labels;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.volumes.AnyHostLun;
 import io.ashlar.control.volumes.VolumeOperations;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -99,9 +99,9 @@ public final class CloneOperations {
         Source source = source(state, volume, snapshot);
         var id = source.volume().id();
         ProcessId owner = volumes.owner(state);
-        LongFunction<Command.CreateClone> command =
+        LongFunction<SnapshotCommand.CreateClone> command =
                 accessEpoch ->
-                        new Command.CreateClone(
+                        new SnapshotCommand.CreateClone(
                                 wanted.name(),
                                 id,
                                 source.layer(),
@@ -124,7 +124,7 @@ public final class CloneOperations {
             control.submit(
                     wanted.lun()
                             .assign(
-                                    new Command.CloneVolume(
+                                    new SnapshotCommand.CloneVolume(
                                             wanted.name(), id, source.layer(), owner, lun)));
         }
         return volumes.show(wanted.name());

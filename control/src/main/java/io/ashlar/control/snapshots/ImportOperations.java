@@ -16,11 +16,11 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.volumes.VolumeOperations;
-import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ImportRecord;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.ImportRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoRequest;
 import java.time.Duration;
 import java.util.List;
@@ -154,7 +154,7 @@ public final class ImportOperations {
     }
 
     /**
-     * @param base as in {@link Command.BeginImport}
+     * @param base as in {@link VolumeCommand.BeginImport}
      */
     private ControlState begin(String name, UUID stream, long base) {
         VolumeRecord volume = Lookup.volume(control.newest(), name);
@@ -162,7 +162,7 @@ public final class ImportOperations {
             return barriers.change(
                     List.of(volume),
                     held ->
-                            new Command.BeginImport(
+                            new VolumeCommand.BeginImport(
                                     volume.id(), held.getOrDefault(volume.id(), 0L), stream, base));
         } catch (ControlException e) {
             if (base == 0) {
@@ -256,7 +256,7 @@ public final class ImportOperations {
     }
 
     private void recordProgress(VolumeId volume, UUID stream, boolean isChecked, long position) {
-        control.submitPlain(new Command.NoteImport(volume, stream, isChecked, position));
+        control.submitPlain(new VolumeCommand.NoteImport(volume, stream, isChecked, position));
     }
 
     private Found running(ControlState state, String name, @Nullable UUID stream) {
@@ -373,7 +373,7 @@ public final class ImportOperations {
         barriers.change(
                 List.of(volume),
                 held ->
-                        new Command.FinishImport(
+                        new VolumeCommand.FinishImport(
                                 volume.id(),
                                 held.getOrDefault(volume.id(), 0L),
                                 found.running().stream(),
@@ -397,12 +397,12 @@ public final class ImportOperations {
         if (found.running().base() == 0) {
             volumes.change(
                     volume.name(),
-                    now -> new Command.CancelImport(now.id(), now.accessEpoch(), stream));
+                    now -> new VolumeCommand.CancelImport(now.id(), now.accessEpoch(), stream));
         } else {
             barriers.change(
                     List.of(volume),
                     held ->
-                            new Command.CancelImport(
+                            new VolumeCommand.CancelImport(
                                     volume.id(), held.getOrDefault(volume.id(), 0L), stream));
         }
     }

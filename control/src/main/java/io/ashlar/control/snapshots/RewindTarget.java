@@ -2,8 +2,8 @@ package io.ashlar.control.snapshots;
 
 import io.ashlar.common.LayerSpan;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;

@@ -5,10 +5,10 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.SnapshotSchedule;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -70,7 +70,7 @@ public final class ScheduleOperations {
         SnapshotSchedule schedule = new SnapshotSchedule(name, ids, every, at, keep, 0);
         long done = every > 0 ? schedule.due(control.env().millis()) : 0;
         control.submit(
-                new Command.SetSchedule(new SnapshotSchedule(name, ids, every, at, keep, done)));
+                new SnapshotCommand.SetSchedule(new SnapshotSchedule(name, ids, every, at, keep, done)));
         ControlState made = control.newest();
         SnapshotSchedule set = made.schedules().get(name);
         if (set == null) {
@@ -81,6 +81,6 @@ public final class ScheduleOperations {
     }
 
     public void delete(String name) {
-        control.submit(new Command.DeleteSchedule(name));
+        control.submit(new SnapshotCommand.DeleteSchedule(name));
     }
 }

@@ -8,10 +8,10 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Creation;
 import io.ashlar.control.core.Labels;
 import io.ashlar.control.core.Lookup;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -157,7 +157,7 @@ public final class SnapshotOperations {
         Labels labels = Labels.ofNew(request.labels());
         ControlState made =
                 barriers.change(
-                        of, held -> labels.applyTo(Command.TakeSnapshots.at(held, name, millis)));
+                        of, held -> labels.applyTo(SnapshotCommand.TakeSnapshots.at(held, name, millis)));
         if (!haveTheirNames(made, of)) {
             // The local view missed a rename through another node.
             of.forEach(volume -> delete(made, volume.id(), name));
@@ -183,7 +183,7 @@ public final class SnapshotOperations {
             volume.layers()
                     .snapshotNamed(name)
                     .ifPresent(snapshot ->
-                            control.submit(new Command.DeleteSnapshot(id, snapshot.layer())));
+                            control.submit(new SnapshotCommand.DeleteSnapshot(id, snapshot.layer())));
         }
     }
 
@@ -193,7 +193,7 @@ public final class SnapshotOperations {
         Found found = find(volume, name);
         SnapshotRecord snapshot = found.snapshot();
         control.submit(
-                new Command.ChangeSnapshot(
+                new SnapshotCommand.ChangeSnapshot(
                         found.volume().id(),
                         snapshot.layer(),
                         Optional.ofNullable(request.name()),
@@ -208,8 +208,8 @@ public final class SnapshotOperations {
         long layer = found.snapshot().layer();
         control.submit(
                 isDeferred
-                        ? new Command.DeferSnapshotDeletion(id, layer)
-                        : new Command.DeleteSnapshot(id, layer));
+                        ? new SnapshotCommand.DeferSnapshotDeletion(id, layer)
+                        : new SnapshotCommand.DeleteSnapshot(id, layer));
     }
 
     /** Sets labels, and removes those that are null. */
@@ -218,7 +218,7 @@ public final class SnapshotOperations {
         Labels labels = Labels.ofChange(request.labels());
         Found found = find(volume, name);
         control.submit(
-                new Command.LabelSnapshot(
+                new SnapshotCommand.LabelSnapshot(
                         found.volume().id(),
                         found.snapshot().layer(),
                         labels.set(),
@@ -243,7 +243,7 @@ public final class SnapshotOperations {
             barriers.change(
                     List.of(record),
                     held ->
-                            new Command.Revert(
+                            new SnapshotCommand.Revert(
                                     record.id(), held.getOrDefault(record.id(), 0L), layer));
             return found.view();
         }
@@ -256,7 +256,7 @@ public final class SnapshotOperations {
                 barriers.change(
                         List.of(record),
                         held ->
-                                new Command.RollBack(
+                                new SnapshotCommand.RollBack(
                                         record.id(),
                                         held.getOrDefault(record.id(), 0L),
                                         layer,

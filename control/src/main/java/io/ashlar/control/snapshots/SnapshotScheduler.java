@@ -3,13 +3,14 @@ package io.ashlar.control.snapshots;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.SnapshotSchedule;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.VolumeSnapshots;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,7 +82,7 @@ public final class SnapshotScheduler {
                             Instant.ofEpochMilli(schedule.doneMillis()));
                 }
                 if (take(schedule, due, now)) {
-                    await(done -> submit(new Command.NoteSchedule(schedule.name(), due), done));
+                    await(done -> submit(new SnapshotCommand.NoteSchedule(schedule.name(), due), done));
                 } else {
                     failed.put(schedule.name(), now + RETRY_MILLIS);
                 }
@@ -117,7 +118,7 @@ public final class SnapshotScheduler {
                 await(done ->
                         snapshots.change(
                                 volumes,
-                                held -> Command.TakeSnapshots.at(held, name, now),
+                                held -> SnapshotCommand.TakeSnapshots.at(held, name, now),
                                 Runnable::run,
                                 done));
         boolean isTaken = outcome instanceof Outcome.Applied;
@@ -160,7 +161,7 @@ public final class SnapshotScheduler {
                 if (snapshot.isProtected()) {
                     continue;
                 }
-                Command delete = new Command.DeleteSnapshot(id, snapshot.layer());
+                Command delete = new SnapshotCommand.DeleteSnapshot(id, snapshot.layer());
                 if (await(done -> submit(delete, done)) instanceof Outcome.Applied) {
                     LOG.info(
                             "snapshot {}@{} is deleted: schedule {} keeps {} newer ones",

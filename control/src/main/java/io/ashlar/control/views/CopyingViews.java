@@ -2,8 +2,8 @@ package io.ashlar.control.views;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Copying;
+import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobRecord;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

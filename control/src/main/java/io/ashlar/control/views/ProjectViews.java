@@ -2,8 +2,8 @@ package io.ashlar.control.views;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ProjectContext;
+import io.ashlar.metadata.projects.ProjectAmounts;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.metadata.state.ProjectUsage;
 import java.util.List;
 import java.util.SortedMap;

@@ -3,7 +3,7 @@ package io.ashlar.control.views;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.Sizes;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ScrubStatus;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,8 +5,8 @@ import io.ashlar.api.Schemas.Phase;
 import io.ashlar.common.Build;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Versions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,10 @@
 package io.ashlar.control.volumes;
 
 import io.ashlar.control.core.ControlException;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,6 @@ public record AnyHostLun(int fixed, boolean isAutomatic) {
 
     /** The command to submit for {@code create}, which was built with {@link #fixed}. */
     public Command assign(Command create) {
-        return isAutomatic ? new Command.CreateForEveryHost(create) : create;
+        return isAutomatic ? new SnapshotCommand.CreateForEveryHost(create) : create;
     }
 }

@@ -5,9 +5,9 @@ import io.ashlar.control.core.Barriers;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.Durability;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
 
 /** Raises a volume's durability from replicated to sync (ADR 19). */
@@ -42,7 +42,7 @@ public final class DurabilityOperations {
             barriers.change(
                     List.of(volume),
                     held ->
-                            new Command.HardenVolume(
+                            new VolumeCommand.HardenVolume(
                                     volume.id(), held.getOrDefault(volume.id(), 0L)));
         }
         return volumes.show(name);

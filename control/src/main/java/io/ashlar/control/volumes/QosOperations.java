@@ -5,10 +5,11 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.views.ClusterViews;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.QosLimits;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import org.jspecify.annotations.Nullable;
 
 /** IOPS and bandwidth limits of volumes and pools. */
@@ -23,26 +24,26 @@ public final class QosOperations {
     public Schemas.Qos limitVolume(String name, Schemas.Qos wanted) {
         VolumeRecord volume = Lookup.volume(control.current(), name);
         QosLimits limits = limits(wanted);
-        control.submit(new Command.LimitVolume(volume.id(), limits));
+        control.submit(new VolumeCommand.LimitVolume(volume.id(), limits));
         return ClusterViews.qos(limits);
     }
 
     public void freeVolume(String name) {
         VolumeRecord volume = Lookup.volume(control.current(), name);
-        control.submit(new Command.LimitVolume(volume.id(), QosLimits.NONE));
+        control.submit(new VolumeCommand.LimitVolume(volume.id(), QosLimits.NONE));
     }
 
     /** Sets the limits of all volumes of a pool together. */
     public Schemas.Qos limitPool(String name, Schemas.Qos wanted) {
         Pool pool = Lookup.pool(control.current(), name);
         QosLimits limits = limits(wanted);
-        control.submit(new Command.LimitPool(pool.id(), limits));
+        control.submit(new ClusterCommand.LimitPool(pool.id(), limits));
         return ClusterViews.qos(limits);
     }
 
     public void freePool(String name) {
         Pool pool = Lookup.pool(control.current(), name);
-        control.submit(new Command.LimitPool(pool.id(), QosLimits.NONE));
+        control.submit(new ClusterCommand.LimitPool(pool.id(), QosLimits.NONE));
     }
 
     private static QosLimits limits(Schemas.Qos wanted) {

@@ -10,11 +10,12 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.CopyPointRecord;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.CopyPointRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -90,7 +91,7 @@ public final class ResizeOperations {
         return barriers.change(
                 List.of(volume),
                 held ->
-                        new Command.ShrinkVolume(
+                        new VolumeCommand.ShrinkVolume(
                                 volume.id(),
                                 held.getOrDefault(volume.id(), 0L),
                                 volume.bytes(),
@@ -111,7 +112,7 @@ public final class ResizeOperations {
                 barriers.changeUnaudited(
                         volume,
                         held ->
-                                new Command.TakeCopyPoint(
+                                new SnapshotCommand.TakeCopyPoint(
                                         volume.id(), held.getOrDefault(volume.id(), 0L), key));
         SnapshotRecord looked = frozenBy(before, volume, key);
         try {
@@ -141,10 +142,10 @@ public final class ResizeOperations {
                                 + "', or delete that snapshot");
             }
             // Ignores the request's deadline: the volume has already shrunk.
-            control.submitPlain(new Command.DeleteSnapshot(volume.id(), kept.layer()));
+            control.submitPlain(new SnapshotCommand.DeleteSnapshot(volume.id(), kept.layer()));
         } finally {
-            control.submitPlain(new Command.EndCopyPoint(volume.id(), looked.layer(), false));
-            control.submitPlain(new Command.EndCopyPoint(volume.id(), looked.layer(), true));
+            control.submitPlain(new SnapshotCommand.EndCopyPoint(volume.id(), looked.layer(), false));
+            control.submitPlain(new SnapshotCommand.EndCopyPoint(volume.id(), looked.layer(), true));
         }
     }
 

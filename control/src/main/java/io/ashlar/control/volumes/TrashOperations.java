@@ -5,12 +5,12 @@ import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.metadata.state.VolumeTraits.Trashed;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeTraits.Trashed;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -76,7 +76,7 @@ public final class TrashOperations {
     public Schemas.Volume restore(String which, Schemas.RestoreVolume request) {
         VolumeRecord volume = one(which);
         String name = request.name() == null ? volume.name() : request.name();
-        control.submit(new Command.RestoreVolume(volume.id(), name));
+        control.submit(new VolumeCommand.RestoreVolume(volume.id(), name));
         return volumes.show(name);
     }
 
@@ -84,7 +84,7 @@ public final class TrashOperations {
     public void purge(String which) {
         VolumeRecord volume = one(which);
         control.submit(
-                new Command.PurgeVolume(
+                new VolumeCommand.PurgeVolume(
                         volume.id(), volume.traits().trashed().orElseThrow().millis()));
     }
 

@@ -5,9 +5,11 @@ import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -95,8 +97,8 @@ public final class Unmapping {
                             .change(
                                     List.of(id),
                                     epochs ->
-                                            new Command.KeepMappings(
-                                                    new Command.DeleteVolume(
+                                            new HostCommand.KeepMappings(
+                                                    new VolumeCommand.DeleteVolume(
                                                             id, epochs.getOrDefault(id, 0L))),
                                     Runnable::run,
                                     done));

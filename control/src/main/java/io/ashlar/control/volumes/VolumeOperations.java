@@ -17,13 +17,14 @@ import io.ashlar.control.core.Labels;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.views.ClusterViews;
 import io.ashlar.control.views.HealthRules;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Durability;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.Projects;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -127,8 +128,8 @@ public final class VolumeOperations {
         ControlState state = control.current();
         Pool pool = pool(state, request);
         AnyHostLun lun = AnyHostLun.of(request.anyHost(), request.lun());
-        Command.CreateVolume plain =
-                new Command.CreateVolume(
+Durability durability = isReplicated(request.durability()) ? Durability.REPLICATED : Durability.SYNC;
+        return new VolumeCommand.CreateVolume(
                         name,
                         pool.name(),
                         bytes,
@@ -136,18 +137,8 @@ public final class VolumeOperations {
                         logicalBlockBytes,
                         control.env().random().nextInt(pool.striping().initial()),
                         owner(state),
-                        lun.fixed());
-        boolean isReplicated = isReplicated(request.durability());
-        Command create =
-                Boolean.TRUE.equals(request.encrypted())
-                        ? new Command.CreateEncryptedVolume(plain, VolumeKey.create(keys.shared()))
-                        : plain;
-        return Labels.ofNew(request.labels())
-                .applyTo(
-                        lun.assign(
-                                isReplicated
-                                        ? new Command.CreateReplicatedVolume(create)
-                                        : create));
+                        lun.fixed(), lun.isAutomatic(),
+ Boolean.TRUE.equals(request.encrypted()) ? Optional.of(VolumeKey.create(keys.shared())) : Optional.empty(), durability, Labels.ofNew(request.labels()).set());
     }
 
     static boolean isReplicated(@Nullable String durability) {
@@ -228,7 +219,7 @@ public final class VolumeOperations {
     /** Grows a volume; hosts get a unit attention (2A/09). The current size is a no-op. */
     public Schemas.Volume resize(String name, Schemas.ResizeVolume request) {
         long bytes = bytes(request.size(), request.bytes());
-        change(name, v -> new Command.GrowVolume(v.id(), v.bytes(), bytes));
+        change(name, v -> new VolumeCommand.GrowVolume(v.id(), v.bytes(), bytes));
         return show(name);
     }
 
@@ -257,14 +248,14 @@ public final class VolumeOperations {
         if (!now && !state.settings().trash().isZero()) {
             trash(name);
         } else {
-            deleteBy(name, Command.DeleteVolume::new);
+            deleteBy(name, VolumeCommand.DeleteVolume::new);
         }
     }
 
     /** Deletes a volume permanently; its snapshots and clones remain. */
     private void deferDeletion(String name) {
         long millis = control.env().millis();
-        deleteBy(name, (id, epoch) -> new Command.DeferVolumeDeletion(id, epoch, millis));
+        deleteBy(name, (id, epoch) -> new VolumeCommand.DeferVolumeDeletion(id, epoch, millis));
     }
 
     private void deleteBy(String name, BiFunction<VolumeId, Long, Command> command) {
@@ -276,7 +267,7 @@ public final class VolumeOperations {
     private void trash(String name) {
         long millis = control.env().millis();
         unmapping.run(
-                () -> change(name, v -> new Command.TrashVolume(v.id(), v.accessEpoch(), millis)),
+                () -> change(name, v -> new VolumeCommand.TrashVolume(v.id(), v.accessEpoch(), millis)),
                 state -> liveOrLastTrashed(state, name).stream().toList());
     }
 
@@ -302,7 +293,7 @@ public final class VolumeOperations {
         change(
                 name,
                 v ->
-                        new Command.RenameVolume(
+                        new VolumeCommand.RenameVolume(
                                 v.id(), Lookup.idIn(name).isPresent() ? v.name() : name, wanted));
         return show(wanted);
     }
@@ -310,7 +301,7 @@ public final class VolumeOperations {
     /** Sets labels, and removes those that are null. */
     public Schemas.Volume label(String name, Schemas.LabelVolume request) {
         Labels labels = Labels.ofChange(request.labels());
-        change(name, v -> new Command.LabelVolume(v.id(), labels.set(), labels.removed()));
+        change(name, v -> new VolumeCommand.LabelVolume(v.id(), labels.set(), labels.removed()));
         return show(name);
     }
 
@@ -325,7 +316,7 @@ public final class VolumeOperations {
     }
 
     private void change(String name, ReservationChange change) {
-        change(name, v -> new Command.ChangeReservations(v.id(), v.accessEpoch(), change));
+        change(name, v -> new VolumeCommand.ChangeReservations(v.id(), v.accessEpoch(), change));
     }
 
     /** Retries at the new access epoch if the owner changes concurrently. */

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.backup.Backup;
 import io.ashlar.backup.SalvagingImage;
 import io.ashlar.backup.store.ObjectStore;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.model.Command;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -299,7 +300,7 @@ class BackupFaultsTest {
                 .hasMessageContaining("not the id");
         assertThatThrownBy(() -> cluster.cleanup().deleteSeries(Backup.id(series), true))
                 .hasMessageContaining("policy nightly");
-        cluster.metadata.apply(new Command.DeleteBackupPolicy("nightly"));
+        cluster.metadata.apply(new BackupCommand.DeleteBackupPolicy("nightly"));
         assertThatThrownBy(() -> cluster.cleanup().deleteSeries(Backup.id(series), false))
                 .hasMessageContaining("a restore");
         assertThat(site.assertAllRestore()).isEqualTo(ids);

@@ -6,7 +6,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.backup.Backup;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -123,7 +123,7 @@ class BackupModelTest {
                                     run.layers()
                                             .forEach((volume, layer) ->
                                                     cluster.metadata.submit(
-                                                            new Command.DeleteSnapshot(
+                                                            new SnapshotCommand.DeleteSnapshot(
                                                                     volume, layer),
                                                             Runnable::run,
                                                             _ -> {})));

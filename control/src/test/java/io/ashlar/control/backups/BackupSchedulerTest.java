@@ -10,12 +10,14 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.control.core.Environment;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.BackupPolicy;
-import io.ashlar.metadata.state.BackupRepository;
-import io.ashlar.metadata.state.BackupStatus;
-import io.ashlar.metadata.state.BackupTask;
-import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupRepository;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupTask;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.FakeSnapshots;
 import io.ashlar.testsupport.Fixtures;
@@ -52,13 +54,13 @@ class BackupSchedulerTest {
         Sealed secrets = new Sealed(new KeyId(1), Payload.EMPTY);
         if (!metadata.state().backups().repositories().containsKey(repository)) {
             metadata.apply(
-                    new Command.SetBackupRepository(
+                    new BackupCommand.SetBackupRepository(
                             new BackupRepository(repository, "/nas", "", "", "", "", secrets),
                             Optional.empty()));
         }
         VolumeId volume = new VolumeId(metadata.state().nextVolumeId());
         metadata.apply(
-                new Command.CreateVolume(
+                new VolumeCommand.CreateVolume(
                         name,
                         "default",
                         4096,
@@ -71,7 +73,7 @@ class BackupSchedulerTest {
                 new BackupPolicy.Settings(
                         repository, 3600, 0, new BackupPolicy.Keep(1, 0, 0, 0), 0, 86_400);
         metadata.apply(
-                new Command.SetBackupPolicy(
+                new BackupCommand.SetBackupPolicy(
                         name,
                         new TreeSet<>(List.of(volume)),
                         settings,
@@ -140,7 +142,7 @@ class BackupSchedulerTest {
         assertThat(status().task()).isEmpty();
         assertThat(snapshots()).containsExactly("backup-00000000-2");
 
-        metadata.apply(new Command.DeleteBackupPolicy("db"));
+        metadata.apply(new BackupCommand.DeleteBackupPolicy("db"));
         runFor(1);
         assertThat(snapshots()).isEmpty();
     }
@@ -185,7 +187,7 @@ class BackupSchedulerTest {
 
     @Test
     void aRunWhoseSnapshotIsDeletedBeginsAgain() {
-        metadata.apply(new Command.DeleteSnapshot(new VolumeId(1), 1));
+        metadata.apply(new SnapshotCommand.DeleteSnapshot(new VolumeId(1), 1));
         runFor(2);
 
         assertThat(snapshots()).containsExactly("backup-00000000-2");

@@ -14,10 +14,11 @@ import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Environment;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.BackupPolicy;
-import io.ashlar.metadata.state.BackupRepository;
-import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupRepository;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.FakeSnapshots;
 import io.ashlar.testsupport.Fixtures;
@@ -71,9 +72,9 @@ final class ModelCluster {
         var repository =
                 new BackupRepository(
                         "nas", "/nas", "", "", "", "", new Sealed(new KeyId(1), Payload.EMPTY));
-        cluster.metadata.apply(new Command.SetBackupRepository(repository, Optional.empty()));
+        cluster.metadata.apply(new BackupCommand.SetBackupRepository(repository, Optional.empty()));
         cluster.metadata.apply(
-                new Command.CreateVolume(
+                new VolumeCommand.CreateVolume(
                         "db",
                         "default",
                         ModelSnapshot.BYTES,
@@ -93,7 +94,7 @@ final class ModelCluster {
                 new BackupPolicy.Settings(
                         "nas", 0, 0, new BackupPolicy.Keep(keepLast, 0, 0, 0), 0, 0);
         metadata.apply(
-                new Command.SetBackupPolicy(
+                new BackupCommand.SetBackupPolicy(
                         name,
                         new TreeSet<>(List.of(DB)),
                         settings,
@@ -131,7 +132,7 @@ final class ModelCluster {
 
     void request(Consumer<BackupStatus.Draft> change) {
         metadata.apply(
-                new Command.SetBackupStatus(
+                new BackupCommand.SetBackupStatus(
                         policy().name(), policy().revision(), status().with(change)));
     }
 

@@ -3,7 +3,7 @@ package io.ashlar.control.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.Fixtures;
 import io.ashlar.volume.IoKind;
@@ -19,7 +19,7 @@ class VolumeMetricsTest {
     void aVolumeIsShownByName() {
         FakeMetadata metadata = Fixtures.founded();
         metadata.apply(
-                new Command.CreateVolume(
+                new VolumeCommand.CreateVolume(
                         "db",
                         "default",
                         4096,
@@ -49,7 +49,7 @@ class VolumeMetricsTest {
                         "ashlar_volume_queue_depth{volume=\"db\"} 4")
                 .noneMatch(line -> line.contains("write"));
         // Protects scrapes: a new volume may have the name of one in the trash.
-        metadata.apply(new Command.TrashVolume(new VolumeId(1), 1, 5));
+        metadata.apply(new VolumeCommand.TrashVolume(new VolumeId(1), 1, 5));
         assertThat(VolumeMetrics.of(metadata.state().volumes(), samples)).doesNotContain("db");
     }
 }

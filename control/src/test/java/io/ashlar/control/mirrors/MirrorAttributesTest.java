@@ -3,12 +3,14 @@ package io.ashlar.control.mirrors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.MirrorChange;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorAttributes;
-import io.ashlar.metadata.state.MirrorIncoming;
-import io.ashlar.metadata.state.QosLimits;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorAttributes;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorIncoming;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,7 +27,7 @@ class MirrorAttributesTest {
     @Test
     void aProjectCannotRemoveAMirroredLimitThatReplacedItsOwn() {
         cluster.apply(
-                new Command.CreateMirror(
+                new MirrorCommand.CreateMirror(
                         "m",
                         ModelCluster.MIRROR,
                         "other",
@@ -47,8 +49,8 @@ class MirrorAttributesTest {
 
     private boolean limitAsProject(VolumeId volume, QosLimits limits) {
         return cluster.apply(
-                new Command.InProject(
-                        ModelCluster.PROJECT, new Command.LimitVolume(volume, limits)));
+                new ProjectCommand.InProject(
+                        ModelCluster.PROJECT, new VolumeCommand.LimitVolume(volume, limits)));
     }
 
     private void receivePoint(VolumeId copy, MirrorAttributes attributes) {

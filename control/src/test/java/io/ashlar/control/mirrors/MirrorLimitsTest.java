@@ -3,12 +3,12 @@ package io.ashlar.control.mirrors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.MirrorChange;
-import io.ashlar.metadata.command.MirrorLimits;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorPeer;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorLimits;
+import io.ashlar.metadata.mirrors.MirrorPeer;
+import io.ashlar.metadata.model.Limits;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -33,7 +33,7 @@ class MirrorLimitsTest {
         }
         assertThat(
                         cluster.apply(
-                                new Command.CreateMirror(
+                                new MirrorCommand.CreateMirror(
                                         "m",
                                         ModelCluster.MIRROR,
                                         "other",
@@ -127,7 +127,7 @@ class MirrorLimitsTest {
         var invitation = Optional.of(new MirrorPeer.Invitation(text, 1));
         assertThat(
                         cluster.apply(
-                                new Command.SetMirrorPeer(
+                                new MirrorCommand.SetMirrorPeer(
                                         new MirrorPeer("new", invitation, Optional.empty()),
                                         Optional.empty())))
                 .isFalse();

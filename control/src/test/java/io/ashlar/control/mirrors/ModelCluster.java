@@ -7,18 +7,22 @@ import io.ashlar.api.Schemas.PeerReport;
 import io.ashlar.api.Schemas.PeerSnapshot;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.MirrorChange;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorAttributes;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorPeer;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ImportRecord;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorAttributes;
-import io.ashlar.metadata.state.MirrorPeer;
-import io.ashlar.metadata.state.ProjectAmounts;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.state.MirrorQueries;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.testsupport.Fixtures;
 import java.util.HashMap;
 import java.util.List;
@@ -50,10 +54,10 @@ final class ModelCluster {
     ModelCluster(int formatVersion) {
         state = state.withVersions(state.versions().withActive(formatVersion));
         apply(
-                new Command.SetMirrorPeer(
+                new MirrorCommand.SetMirrorPeer(
                         new MirrorPeer("other", Optional.empty(), Optional.empty()),
                         Optional.empty()));
-        apply(new Command.CreateProject(PROJECT, quotas(0)));
+        apply(new ProjectCommand.CreateProject(PROJECT, quotas(0)));
     }
 
     static ProjectAmounts quotas(long snapshots) {
@@ -79,7 +83,7 @@ final class ModelCluster {
     Map<UUID, MirrorAttributes> attributes() {
         Map<UUID, MirrorAttributes> all = new HashMap<>();
         mirror().volumes()
-                .forEach((id, key) -> all.put(key, MirrorAttributes.of(state, volume(id))));
+                .forEach((id, key) -> all.put(key, MirrorQueries.attributes(state, volume(id))));
         return all;
     }
 
@@ -98,16 +102,16 @@ final class ModelCluster {
     boolean serves(VolumeId id) {
         return volume(id) != null
                 && volume(id).anyHostLun() >= 0
-                && ImportRecord.permits(state, id, "host");
+                && state.permits(id, "host");
     }
 
-    static Command creation(String name, long bytes) {
-        return new Command.CreateVolume(
+    static VolumeCommand.CreateVolume creation(String name, long bytes) {
+        return new VolumeCommand.CreateVolume(
                 name, "default", bytes, 1 << 22, 512, 0, Fixtures.node(1, 101).process(), -1);
     }
 
     boolean apply(Command command) {
-        ControlStateMachine.Result result =
+        Result result =
                 ControlStateMachine.apply(state, state.index() + 1, command);
         state = result.state();
         lastRefusal =
@@ -133,7 +137,7 @@ final class ModelCluster {
             mirror().volumes().keySet().forEach(id -> held.put(id, volume(id).accessEpoch()));
         }
         ControlState before = state;
-        boolean isApplied = apply(new Command.ChangeMirror(MIRROR, revision, held, change));
+        boolean isApplied = apply(new MirrorCommand.ChangeMirror(MIRROR, revision, held, change));
         for (VolumeId id : held.keySet()) {
             if (isApplied && volume(id) != null) {
                 assertThat(volume(id).layer())
@@ -146,7 +150,7 @@ final class ModelCluster {
 
     /** Returns whether the owner admits it. */
     boolean write(String initiator, VolumeId id, int block, int value) {
-        boolean isAdmitted = ImportRecord.permits(state, id, initiator);
+        boolean isAdmitted = state.permits(id, initiator);
         if (isAdmitted) {
             blocks.put(new Place(id, volume(id).layer(), block), value);
         }

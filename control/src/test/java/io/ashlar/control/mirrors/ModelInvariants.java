@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.checks.MirrorGaps;
-import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.Mirror.Role;
+import io.ashlar.metadata.mirrors.MirrorAttributes;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorPoint;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.Mirror.Role;
-import io.ashlar.metadata.state.MirrorAttributes;
-import io.ashlar.metadata.state.MirrorPoint;
+import io.ashlar.metadata.state.MirrorQueries;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -145,7 +146,7 @@ final class ModelInvariants {
         }
         for (VolumeId id : mirror.points().getLast().layers().keySet()) {
             MirrorAttributes there = sent.get(mirror.volumes().get(id));
-            MirrorAttributes here = MirrorAttributes.of(side.state, side.volume(id));
+            MirrorAttributes here = MirrorQueries.attributes(side.state, side.volume(id));
             count("a rename", !here.name().equals(state.volumes().get(id).name()));
             assertThat(here.labels()).as("M5").containsAllEntriesOf(there.labels());
             assertThat(there.limits().isNone() || here.limits().equals(there.limits()))

@@ -4,18 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas.PeerSnapshot;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.MirrorChange;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.Mirror.Role;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorIncoming;
+import io.ashlar.metadata.mirrors.MirrorSnapshot;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ImportBook;
-import io.ashlar.metadata.state.ImportRecord;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.Mirror.Role;
-import io.ashlar.metadata.state.MirrorIncoming;
-import io.ashlar.metadata.state.MirrorSnapshot;
-import io.ashlar.metadata.state.QosLimits;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.ImportBook;
+import io.ashlar.metadata.volumes.ImportRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -61,7 +64,7 @@ final class ModelRun {
         for (ModelCluster side : sides) {
             assertThat(
                             side.apply(
-                                    new Command.CreateMirror(
+                                    new MirrorCommand.CreateMirror(
                                             "m",
                                             ModelCluster.MIRROR,
                                             "other",
@@ -86,8 +89,7 @@ final class ModelRun {
 
     VolumeId newVolume(ModelCluster side) {
         side.apply(
-                new Command.CreateForEveryHost(
-                        ModelCluster.creation(prefix + "v" + ++counter, 3 * ModelCluster.BLOCK)));
+                ModelCluster.creation(prefix + "v" + ++counter, 3 * ModelCluster.BLOCK).forEveryHost(true));
         return side.state.volumes().lastKey();
     }
 
@@ -141,20 +143,20 @@ final class ModelRun {
                 switch (random.nextInt(40)) {
                     case 0 ->
                             side.apply(
-                                    new Command.GrowVolume(
+                                    new VolumeCommand.GrowVolume(
                                             id,
                                             volume.bytes(),
                                             volume.bytes() + ModelCluster.BLOCK));
-                    case 1 -> side.apply(new Command.Revert(id, epoch, layer));
-                    case 2 -> side.apply(new Command.FormatVolume(id, epoch, volume.layer()));
-                    case 3 -> side.apply(new Command.DeleteSnapshot(id, layer));
-                    case 4 -> side.apply(new Command.TrashVolume(id, epoch, 1));
+                    case 1 -> side.apply(new SnapshotCommand.Revert(id, epoch, layer));
+                    case 2 -> side.apply(new SnapshotCommand.FormatVolume(id, epoch, volume.layer()));
+                    case 3 -> side.apply(new SnapshotCommand.DeleteSnapshot(id, layer));
+                    case 4 -> side.apply(new VolumeCommand.TrashVolume(id, epoch, 1));
                     case 5 ->
                             side.mirror()
                                     .transfer()
                                     .filter(each ->
                                             side.apply(
-                                                    new Command.CancelImport(
+                                                    new VolumeCommand.CancelImport(
                                                             id, epoch, each.stream())))
                                     .isPresent();
                     default ->
@@ -185,25 +187,25 @@ final class ModelRun {
             }
             case 2 ->
                     side.apply(
-                            new Command.LabelVolume(
+                            new VolumeCommand.LabelVolume(
                                     id,
                                     new TreeMap<>(Map.of("k" + random.nextInt(3), "v" + ++counter)),
                                     new TreeSet<>(Set.of("k" + random.nextInt(3)))));
             case 3 ->
                     side.apply(
-                            new Command.LimitVolume(
+                            new VolumeCommand.LimitVolume(
                                     id, new QosLimits(100L * random.nextInt(3), 0, 0)));
-            case 4 -> side.apply(new Command.DeleteSnapshot(id, layer));
+            case 4 -> side.apply(new SnapshotCommand.DeleteSnapshot(id, layer));
             case 5 ->
                     side.apply(
-                            new Command.ChangeSnapshot(
+                            new SnapshotCommand.ChangeSnapshot(
                                     id,
                                     layer,
                                     Optional.of("s" + random.nextInt(6)),
                                     Optional.empty()));
             default -> {
                 side.apply(
-                        Command.TakeSnapshots.at(
+                        SnapshotCommand.TakeSnapshots.at(
                                 new TreeMap<>(Map.of(id, volume.accessEpoch())),
                                 "s" + random.nextInt(6),
                                 ++counter));
@@ -213,7 +215,7 @@ final class ModelRun {
     }
 
     static void rename(ModelCluster side, VolumeId id, String name) {
-        side.apply(new Command.RenameVolume(id, side.volume(id).name(), name));
+        side.apply(new VolumeCommand.RenameVolume(id, side.volume(id).name(), name));
     }
 
     void changeConditions(ModelCluster side) {
@@ -222,7 +224,7 @@ final class ModelRun {
             case 1, 2 -> side.isFull = false;
             case 3 ->
                     side.apply(
-                            new Command.SetQuotas(
+                            new ProjectCommand.SetQuotas(
                                     ModelCluster.PROJECT,
                                     ModelCluster.quotas(4L * random.nextInt(4))));
             case 4 -> submit(side, 0, new MirrorChange.SetSnapshots(random.nextInt(4) > 0));
@@ -297,8 +299,7 @@ final class ModelRun {
                             mirror.revision(),
                             new MirrorChange.AddCopy(
                                     volume.key(),
-                                    new Command.CreateForEveryHost(
-                                            ModelCluster.creation(name, bytes))));
+                                    ModelCluster.creation(name, bytes).forEveryHost(true)));
                 }
                 case MirrorPlanner.Plain.RECEIVE ->
                         receive(
@@ -463,7 +464,7 @@ final class ModelRun {
 
         for (ModelCluster side : sides) {
             upgrade(side);
-            side.apply(new Command.SetQuotas(ModelCluster.PROJECT, ModelCluster.quotas(1000)));
+            side.apply(new ProjectCommand.SetQuotas(ModelCluster.PROJECT, ModelCluster.quotas(1000)));
         }
         calmMillis = millis();
         counter += 100; // skipped snapshots are due again

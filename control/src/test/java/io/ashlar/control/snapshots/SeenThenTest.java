@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.Fixtures;
 import java.time.Instant;
@@ -22,7 +23,7 @@ class SeenThenTest {
     @BeforeEach
     void create() {
         metadata.apply(
-                new Command.CreateVolume(
+                new VolumeCommand.CreateVolume(
                         "db",
                         "default",
                         4096,
@@ -41,13 +42,13 @@ class SeenThenTest {
 
     private void take(String name, long second) {
         metadata.apply(
-                new Command.TakeSnapshots(
-                        List.of(new Command.TakeSnapshots.Part(id, 1)), name, second * 1000));
+                new SnapshotCommand.TakeSnapshots(
+                        List.of(new SnapshotCommand.TakeSnapshots.Part(id, 1)), name, second * 1000));
     }
 
     private void rollBack(String to, String keep, long second) {
         long layer = volume().layers().snapshotNamed(to).orElseThrow().layer();
-        metadata.apply(new Command.RollBack(id, 1, layer, keep, second * 1000));
+        metadata.apply(new SnapshotCommand.RollBack(id, 1, layer, keep, second * 1000));
     }
 
     private String seen(long second) {
@@ -83,12 +84,12 @@ class SeenThenTest {
     @Test
     void whatCannotBeToldIsRefused() {
         rollBack("ten", "bad", 1_200);
-        metadata.apply(new Command.DeleteSnapshot(id, 3));
+        metadata.apply(new SnapshotCommand.DeleteSnapshot(id, 3));
         isRefused(1_250);
         assertThat(seen(1_050)).isEqualTo("ten");
-        metadata.apply(new Command.DeleteSnapshot(id, 2));
+        metadata.apply(new SnapshotCommand.DeleteSnapshot(id, 2));
         assertThat(seen(1_250)).isEqualTo("ten");
-        metadata.apply(new Command.FormatVolume(id, 1, volume().layer()));
+        metadata.apply(new SnapshotCommand.FormatVolume(id, 1, volume().layer()));
         isRefused(1_250);
     }
 }

@@ -3,10 +3,11 @@ package io.ashlar.control.snapshots;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.SnapshotSchedule;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.FakeSnapshots;
 import io.ashlar.testsupport.Fixtures;
@@ -31,7 +32,7 @@ class SnapshotSchedulerTest {
     private void schedule(int keep, String... others) {
         for (String name : Stream.concat(Stream.of("db"), Stream.of(others)).toList()) {
             metadata.apply(
-                    new Command.CreateVolume(
+                    new VolumeCommand.CreateVolume(
                             name,
                             "default",
                             4096,
@@ -42,7 +43,7 @@ class SnapshotSchedulerTest {
                             -1));
         }
         metadata.apply(
-                new Command.SetSchedule(
+                new SnapshotCommand.SetSchedule(
                         new SnapshotSchedule(
                                 "hourly",
                                 new TreeSet<>(metadata.state().volumes().keySet()),
@@ -78,8 +79,8 @@ class SnapshotSchedulerTest {
     void whatIsThereAlreadyIsNoted() throws InterruptedException {
         schedule(2);
         metadata.apply(
-                new Command.TakeSnapshots(
-                        List.of(new Command.TakeSnapshots.Part(volume, 1)),
+                new SnapshotCommand.TakeSnapshots(
+                        List.of(new SnapshotCommand.TakeSnapshots.Part(volume, 1)),
                         "hourly-20261217-1000",
                         now));
         scheduler().runDue();
@@ -94,7 +95,7 @@ class SnapshotSchedulerTest {
         for (int i = 0; i < Limits.SNAPSHOTS_PER_VOLUME_MAX; i++) {
             take(2, "s" + i);
         }
-        metadata.apply(new Command.BeginImport(new VolumeId(3), 1, new UUID(9, 1), 0));
+        metadata.apply(new VolumeCommand.BeginImport(new VolumeId(3), 1, new UUID(9, 1), 0));
         take(4, "hourly-20261217-1000");
         scheduler().runDue();
         assertThat(snapshots()).containsExactly("hourly-20261217-1000");
@@ -113,8 +114,8 @@ class SnapshotSchedulerTest {
     }
 
     private void take(long id, String name) {
-        var part = new Command.TakeSnapshots.Part(new VolumeId(id), 1);
-        metadata.apply(new Command.TakeSnapshots(List.of(part), name, now));
+        var part = new SnapshotCommand.TakeSnapshots.Part(new VolumeId(id), 1);
+        metadata.apply(new SnapshotCommand.TakeSnapshots(List.of(part), name, now));
     }
 
     /** Without a majority nothing is taken, and nothing is given up. */
@@ -137,7 +138,7 @@ class SnapshotSchedulerTest {
     void aProtectedSnapshotStays() throws InterruptedException {
         schedule(1);
         scheduler().runDue();
-        metadata.apply(new Command.ChangeSnapshot(volume, 1, "hourly-20261217-1000", true));
+        metadata.apply(new SnapshotCommand.ChangeSnapshot(volume, 1, "hourly-20261217-1000", true));
         now += HOUR_MILLIS;
         scheduler().runDue();
         assertThat(snapshots()).containsExactly("hourly-20261217-1000", "hourly-20261217-1100");

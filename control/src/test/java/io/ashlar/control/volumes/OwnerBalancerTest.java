@@ -11,11 +11,13 @@ import io.ashlar.api.Schemas.VolumeCounts;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.Peers;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.planning.Links;
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.Fixtures;
 import io.ashlar.volume.FenceCertificate;
@@ -125,7 +127,7 @@ final class OwnerBalancerTest {
     private long handOver(VolumeId volume, NodeId to) {
         long epoch = metadata.state().volumes().get(volume).accessEpoch();
         metadata.apply(
-                new Command.MoveOwnership(
+                new VolumeCommand.MoveOwnership(
                         volume, epoch, metadata.state().nodes().get(to).process()));
         return epoch + 1;
     }
@@ -136,7 +138,7 @@ final class OwnerBalancerTest {
             var owner = metadata.state().nodes().get(new NodeId(node)).process();
             String name = "v" + metadata.state().nextVolumeId();
             metadata.apply(
-                    new Command.CreateVolume(name, "default", 4096, 1 << 22, 512, 0, owner, -1));
+                    new VolumeCommand.CreateVolume(name, "default", 4096, 1 << 22, 512, 0, owner, -1));
             created.add(metadata.state().volumes().lastKey());
         }
         return created;
@@ -189,9 +191,9 @@ final class OwnerBalancerTest {
 
     @Test
     void aVolumeMovesOnlyWhereItsHostHasAPath() throws InterruptedException {
-        metadata.apply(new Command.CreateHost(HOST));
+        metadata.apply(new HostCommand.CreateHost(HOST));
         for (VolumeId volume : create(12, 1)) {
-            metadata.apply(new Command.MapVolume(new Mapping(HOST, volume, (int) volume.value())));
+            metadata.apply(new HostCommand.MapVolume(new Mapping(HOST, volume, (int) volume.value())));
         }
         nodes.paths.add(new HostPath(HOST, 1, "iscsi", "a", "tcp"));
         nodes.paths.add(new HostPath(HOST, 3, "iscsi", "b", "tcp"));
@@ -215,7 +217,7 @@ final class OwnerBalancerTest {
     void nothingMovesWhileHostsChooseTheOwners() throws InterruptedException {
         create(14, 1);
         var settings = metadata.state().settings();
-        metadata.apply(new Command.ChangeSettings(settings, settings.withExplicitAlua(true)));
+        metadata.apply(new JobCommand.ChangeSettings(settings, settings.withExplicitAlua(true)));
         run(10);
         assertThat(nodes.moves).isZero();
     }

@@ -14,7 +14,7 @@ import io.ashlar.common.Reason;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.mirrors.PeerClient;
 import io.ashlar.control.mirrors.Window;
-import io.ashlar.metadata.state.MirrorPeer;
+import io.ashlar.metadata.mirrors.MirrorPeer;
 import io.ashlar.security.ClusterTrust;
 import java.io.IOException;
 import java.net.URI;

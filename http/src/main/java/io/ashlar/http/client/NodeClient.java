@@ -6,7 +6,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.Peers;
 import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.ashlar.control.access.JoinTokenOperations;
 import io.ashlar.http.client.NodeClient;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -7,8 +7,8 @@ import io.ashlar.control.core.LocalNode;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
-import io.ashlar.metadata.command.AdminRequest;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.AdminRequest;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -47,7 +47,7 @@ public final class AuditEvents {
             return false;
         }
         try {
-            control.submitPlain(new Command.ConcludeRequest(event, 200, ""));
+            control.submitPlain(new AccessCommand.ConcludeRequest(event, 200, ""));
             return true;
         } catch (ControlException e) {
             LOG.warn("{} is missing from the audit log: {}", event.action(), e.getMessage());

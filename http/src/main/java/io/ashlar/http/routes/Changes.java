@@ -6,12 +6,12 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.DoneRequest;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Names;
+import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.DoneRequest;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.Names;
-import io.ashlar.metadata.state.Projects;
 import io.ashlar.security.Secrets;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
@@ -114,7 +114,7 @@ final class Changes {
         String body = new String(response.body(), StandardCharsets.UTF_8);
         String kept = body.length() <= Limits.ANSWER_MAX && !response.isSecret() ? body : "";
         try {
-            control.submitPlain(new Command.ConcludeRequest(asked, response.status(), kept));
+            control.submitPlain(new AccessCommand.ConcludeRequest(asked, response.status(), kept));
         } catch (ControlException e) {
             LOG.warn(
                     "{} succeeded, but its result could not be recorded: {}",

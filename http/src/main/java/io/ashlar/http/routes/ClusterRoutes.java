@@ -7,7 +7,7 @@ import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.http.client.NodeClient;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.jobs.JobCommand;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -89,7 +89,7 @@ final class ClusterRoutes {
         routes.numbered("/v1/jobs", r -> ops.jobs.list(), Schemas.Job::id);
         routes.get("/v1/jobs/{job}", (r, p) -> ops.jobs.show(p.get("job")));
         routes.create("/v1/jobs", (r, p) -> ops.jobs.start(r.body(Schemas.StartJob.class)));
-        for (Command.ChangeJob.Wish wish : Command.ChangeJob.Wish.values()) {
+        for (JobCommand.ChangeJob.Wish wish : JobCommand.ChangeJob.Wish.values()) {
             routes.add(
                     "POST",
                     "/v1/jobs/{job}/" + wish.name().toLowerCase(Locale.ROOT),

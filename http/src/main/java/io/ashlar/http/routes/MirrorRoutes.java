@@ -7,7 +7,7 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.mirrors.PeerClient;
 import io.ashlar.control.mirrors.PeerOperations;
 import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.metadata.state.Names;
+import io.ashlar.metadata.model.Names;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;

@@ -7,12 +7,14 @@ import io.ashlar.common.NodeId;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Planner;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.testsupport.Fixtures;
 import io.ashlar.volume.MoveResult;
 import java.util.ArrayList;
@@ -42,10 +44,10 @@ class AdminApiTest extends ApiFixture {
         JobStamp stamp = new JobStamp(new NodeId(1), 0, true);
         var place = Planner.place(1, 3, metadata.state().nodes().values());
         metadata.lag(
-                new Command.StartJob(new JobKind.Rebalance(0), stamp),
-                new Command.CreatePool("fast", 3, 2, place),
-                new Command.RegisterNode(Fixtures.node(4, 104)),
-                new Command.CreateVolume(
+                new JobCommand.StartJob(new JobKind.Rebalance(0), stamp),
+                new ClusterCommand.CreatePool("fast", 3, 2, place),
+                new ClusterCommand.RegisterNode(Fixtures.node(4, 104)),
+                new VolumeCommand.CreateVolume(
                         "db",
                         "default",
                         4096,
@@ -62,13 +64,13 @@ class AdminApiTest extends ApiFixture {
     void aNodeThatLagsShowsTheClusterAsItIs() {
         JobStamp stamp = new JobStamp(new NodeId(1), 0, true);
         metadata.lag(
-                new Command.RegisterNode(Fixtures.node(4, 104)),
-                new Command.SetAdminState(new NodeId(4), NodeRecord.AdminState.CORDONED, stamp));
+                new ClusterCommand.RegisterNode(Fixtures.node(4, 104)),
+                new ClusterCommand.SetAdminState(new NodeId(4), NodeRecord.AdminState.CORDONED, stamp));
         assertThat(get("/v1/status", Schemas.Status.class).nodes()).hasSize(4);
-        metadata.lag(new Command.RemoveNode(new NodeId(4)));
+        metadata.lag(new ClusterCommand.RemoveNode(new NodeId(4)));
         assertThat(get("/v1/nodes", Schemas.Node[].class)).hasSize(3);
         var place = Planner.place(1, 3, metadata.state().nodes().values());
-        metadata.lag(new Command.CreatePool("fast", 3, 2, place));
+        metadata.lag(new ClusterCommand.CreatePool("fast", 3, 2, place));
         assertThat(get("/v1/placement-groups", Schemas.Group[].class)).hasSize(65);
     }
 

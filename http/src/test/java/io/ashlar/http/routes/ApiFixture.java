@@ -36,10 +36,10 @@ import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
 import io.ashlar.http.support.Diagnostics;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.planning.Links;
-import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ChunkChanges;
 import io.ashlar.replication.ChunkPage;
@@ -501,7 +501,7 @@ public class ApiFixture {
     void run(Build build, int... nodes) {
         for (int node : nodes) {
             var record = metadata.state().nodes().get(new NodeId(node));
-            metadata.apply(new Command.Announce(new Command.ReturnNode(record), build));
+            metadata.apply(new ClusterCommand.Announce(new ClusterCommand.ReturnNode(record), build));
         }
     }
 

@@ -8,8 +8,8 @@ import io.ashlar.control.backups.Repositories;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupRepository;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -58,7 +58,7 @@ class BackupsApiTest extends ApiFixture {
         BackupRepository added = metadata.state().backups().repositories().get("nas");
         ClusterKeys oldest = KEYS.keys().only(List.of(KEYS.keys().ids().getFirst()));
         BackupRepository old = new Repositories(KEYS::keys).access(added).seal("nas", oldest);
-        metadata.apply(new Command.SetBackupRepository(old, Optional.of(added.secrets())));
+        metadata.apply(new BackupCommand.SetBackupRepository(old, Optional.of(added.secrets())));
         assertThat(get("/v1/keys", Schemas.Key[].class))
                 .extracting(Schemas.Key::repositories)
                 .containsExactly(1, 0);

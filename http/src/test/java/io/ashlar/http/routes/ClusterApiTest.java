@@ -7,7 +7,8 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.testsupport.Fixtures;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -36,7 +37,7 @@ class ClusterApiTest extends ApiFixture {
         assertThat(state.running()).isTrue();
         assertThat(state.groups()).isEqualTo(64);
         for (int i = 0; i < 3; i++) {
-            metadata.apply(new Command.FinishGroup(job.id(), new PgId(1, i)));
+            metadata.apply(new JobCommand.FinishGroup(job.id(), new PgId(1, i)));
         }
         assertThat(get("/v1/jobs/" + job.id(), Schemas.Job.class).done()).isEqualTo(3);
     }
@@ -122,7 +123,7 @@ class ClusterApiTest extends ApiFixture {
     /** Protects against taking a restarted process for the member that it was. */
     @Test
     void aMemberOfAnOldIncarnationIsNotInSync() {
-        metadata.apply(new io.ashlar.metadata.command.Command.RegisterNode(Fixtures.node(3, 999)));
+        metadata.apply(new io.ashlar.metadata.cluster.ClusterCommand.RegisterNode(Fixtures.node(3, 999)));
         Schemas.Status status = get("/v1/status", Schemas.Status.class);
         assertThat(status.nodes()).allMatch(Schemas.Node::up);
         assertThat(status.placementGroups().healthy()).isZero();
@@ -209,7 +210,7 @@ class ClusterApiTest extends ApiFixture {
         failure(send("PUT", "/v1/nodes/9/state", "{\"state\": \"ACTIVE\"}"), 404);
         assertThat(failure(send("DELETE", "/v1/nodes/2", ""), 409).message())
                 .contains("64 placement groups");
-        metadata.apply(new Command.RegisterNode(Fixtures.node(4, 104)));
+        metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(4, 104)));
         assertThat(failure(send("DELETE", "/v1/nodes/4", ""), 409).message())
                 .contains("still runs");
         down.add(4);
@@ -220,7 +221,7 @@ class ClusterApiTest extends ApiFixture {
     /** Protects the control plane: a voter is not forgotten while nobody can take its vote. */
     @Test
     void aNodeWhoseVoteNobodyTakesIsNotRemoved() {
-        metadata.apply(new Command.RegisterNode(Fixtures.node(5, 105)));
+        metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(5, 105)));
         down.add(5);
         assertThat(failure(send("DELETE", "/v1/nodes/5", ""), 409).message()).contains("no heir");
         assertThat(metadata.state().nodes()).containsKey(new NodeId(5));

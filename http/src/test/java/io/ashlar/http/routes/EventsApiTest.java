@@ -6,7 +6,7 @@ import io.ashlar.api.Schemas.ClusterEvent;
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.checks.HealthCode;
-import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.model.Limits;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

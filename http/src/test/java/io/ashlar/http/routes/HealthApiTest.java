@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.api.Schemas.HealthReport;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.HealthMute;
+import io.ashlar.metadata.health.HealthCommand;
+import io.ashlar.metadata.health.HealthMute;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,7 @@ class HealthApiTest extends ApiFixture {
     void aMuteExpires() {
         nodeTwoReports = "{\"inTouch\": false}";
         long past = System.currentTimeMillis() - 1;
-        metadata.apply(new Command.MuteHealth(new HealthMute("NODE_OUT_OF_TOUCH", "", past), 0));
+        metadata.apply(new HealthCommand.MuteHealth(new HealthMute("NODE_OUT_OF_TOUCH", "", past), 0));
         assertThat(report().status()).isEqualTo("WARNING");
         assertThat(report().mutes()).isEmpty();
     }

@@ -22,26 +22,34 @@ import io.ashlar.control.checks.SlowChecks;
 import io.ashlar.control.checks.Subjects;
 import io.ashlar.control.health.LoggedEvents;
 import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupRepository;
+import io.ashlar.metadata.backups.BackupRun;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.ScrubMark;
+import io.ashlar.metadata.health.HealthCommand;
+import io.ashlar.metadata.health.HealthMute;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorBook;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorObservations;
+import io.ashlar.metadata.mirrors.MirrorPoint;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.planning.Links;
-import io.ashlar.metadata.state.BackupPolicy;
-import io.ashlar.metadata.state.BackupRepository;
-import io.ashlar.metadata.state.BackupRun;
-import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.HealthMute;
 import io.ashlar.metadata.state.Hold;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorBook;
-import io.ashlar.metadata.state.MirrorObservations;
-import io.ashlar.metadata.state.MirrorPoint;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Recovery;
-import io.ashlar.metadata.state.ScrubMark;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.SlowComponent;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.testsupport.Fixtures;
@@ -110,7 +118,7 @@ class HealthCodesTest extends ApiFixture {
         long now = System.currentTimeMillis();
         down.add(2);
         metadata.apply(
-                new Command.MuteHealth(new HealthMute("NODE_DOWN", "node/2", now + 60_000), now));
+                new HealthCommand.MuteHealth(new HealthMute("NODE_DOWN", "node/2", now + 60_000), now));
         assertThat(find(report(), HealthCode.QUORUM_AT_RISK))
                 .singleElement()
                 .matches(condition -> condition.mutedUntil() != null);
@@ -200,10 +208,10 @@ class HealthCodesTest extends ApiFixture {
                             () -> LOCAL.directoryModes(List.of(Path.of("/disk"))),
                             () -> LOCAL.directoryModes(List.of()));
             case NODE_NOT_STARTED -> {
-                metadata.apply(new Command.SetNodeKey(new NodeId(4), "", "a".repeat(64)));
+                metadata.apply(new AccessCommand.SetNodeKey(new NodeId(4), "", "a".repeat(64)));
                 yield new Problem(
                         "node/4",
-                        () -> metadata.apply(new Command.RegisterNode(Fixtures.node(4, 104))));
+                        () -> metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(4, 104))));
             }
             case METADATA_SNAPSHOT_FAILED ->
                     local(
@@ -243,8 +251,8 @@ class HealthCodesTest extends ApiFixture {
                     reports("node/2", "{'keys': {'ids': [], 'problem': 'line 2 is not a key'}}");
             case SECRETS_UNENCRYPTED -> {
                 var secrets = new ChapSecrets(Secret.of("correct-horse-1"), Optional.empty());
-                metadata.apply(new Command.CreateHost("iqn.x:h"));
-                metadata.apply(new Command.SetChap("iqn.x:h", Optional.of(secrets)));
+                metadata.apply(new HostCommand.CreateHost("iqn.x:h"));
+                metadata.apply(new HostCommand.SetChap("iqn.x:h", Optional.of(secrets)));
                 yield new Problem("cluster", () -> change("POST", "/v1/keys/rotate", ""));
             }
             case CLUSTER_OPEN ->
@@ -363,7 +371,7 @@ class HealthCodesTest extends ApiFixture {
         long millis = System.currentTimeMillis() - ago.toMillis();
         ScrubMark mark = new ScrubMark(1, millis, millis, 0, Optional.empty());
         metadata.apply(
-                new Command.NoteScrubs(group.primary(), new TreeMap<>(Map.of(group.id(), mark))));
+                new ClusterCommand.NoteScrubs(group.primary(), new TreeMap<>(Map.of(group.id(), mark))));
     }
 
     private Problem device(String fields) {
@@ -425,9 +433,9 @@ class HealthCodesTest extends ApiFixture {
     }
 
     private Problem blockDrain() {
-        metadata.apply(new Command.RegisterNode(Fixtures.node(4, 104)));
+        metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(4, 104)));
         metadata.apply(
-                new Command.SetAdminState(new NodeId(3), NodeRecord.AdminState.DRAINING, stamp()));
+                new ClusterCommand.SetAdminState(new NodeId(3), NodeRecord.AdminState.DRAINING, stamp()));
         return stop(4, "node/3");
     }
 
@@ -438,9 +446,9 @@ class HealthCodesTest extends ApiFixture {
     private Problem exhaustControllerIds() {
         for (int id = 4; id <= 64; id++) {
             metadata.apply(
-                    new Command.RegisterNode(Fixtures.node(id, 1).withNvme("127.0.0.1:" + id)));
+                    new ClusterCommand.RegisterNode(Fixtures.node(id, 1).withNvme("127.0.0.1:" + id)));
         }
-        return new Problem("node/64", () -> metadata.apply(new Command.RemoveNode(new NodeId(63))));
+        return new Problem("node/64", () -> metadata.apply(new ClusterCommand.RemoveNode(new NodeId(63))));
     }
 
     private void scheduleVolume(int everySeconds) {
@@ -455,9 +463,9 @@ class HealthCodesTest extends ApiFixture {
     private Problem delaySchedule() {
         scheduleVolume(60);
         long done = metadata.state().schedules().get("often").doneMillis();
-        metadata.apply(new Command.NoteSchedule("often", done - 180_000));
+        metadata.apply(new SnapshotCommand.NoteSchedule("often", done - 180_000));
         return new Problem(
-                "schedule/often", () -> metadata.apply(new Command.NoteSchedule("often", done)));
+                "schedule/often", () -> metadata.apply(new SnapshotCommand.NoteSchedule("often", done)));
     }
 
     /** An hourly policy of that age. A successful backup resolves its problem. */
@@ -465,14 +473,14 @@ class HealthCodesTest extends ApiFixture {
         change("POST", "/v1/volumes", "{'name': 'db', 'size': '1MiB'}");
         Sealed secrets = KEYS.keys().seal("", new byte[1]);
         metadata.apply(
-                new Command.SetBackupRepository(
+                new BackupCommand.SetBackupRepository(
                         new BackupRepository("nas", "/nas", "", "", "", "", secrets),
                         Optional.empty()));
         var settings =
                 new BackupPolicy.Settings("nas", 3600, 0, new BackupPolicy.Keep(1, 0, 0, 0), 0, 0);
         long now = System.currentTimeMillis();
         metadata.apply(
-                new Command.SetBackupPolicy(
+                new BackupCommand.SetBackupPolicy(
                         "hourly",
                         new TreeSet<>(List.of(VOLUME)),
                         settings,
@@ -482,7 +490,7 @@ class HealthCodesTest extends ApiFixture {
         Consumer<Consumer<BackupStatus.Draft>> set =
                 change ->
                         metadata.apply(
-                                new Command.SetBackupStatus(
+                                new BackupCommand.SetBackupStatus(
                                         "hourly",
                                         metadata.state()
                                                 .backups()
@@ -500,7 +508,7 @@ class HealthCodesTest extends ApiFixture {
         change("POST", "/v1/volumes", "{'name': 'db', 'size': '1MiB'}");
         change("POST", "/v1/mirror-peers/north/invitation", "{}");
         metadata.apply(
-                new Command.CreateMirror(
+                new MirrorCommand.CreateMirror(
                         "shop",
                         new UUID(1, 1),
                         "north",
@@ -518,10 +526,10 @@ class HealthCodesTest extends ApiFixture {
     private Problem importScheduledVolume() {
         scheduleVolume(3600);
         UUID stream = new UUID(9, 1);
-        metadata.apply(new Command.BeginImport(VOLUME, epoch(), stream, 0));
+        metadata.apply(new VolumeCommand.BeginImport(VOLUME, epoch(), stream, 0));
         return new Problem(
                 "volume/db",
-                () -> metadata.apply(new Command.CancelImport(VOLUME, epoch(), stream)));
+                () -> metadata.apply(new VolumeCommand.CancelImport(VOLUME, epoch(), stream)));
     }
 
     private long epoch() {
@@ -530,9 +538,9 @@ class HealthCodesTest extends ApiFixture {
 
     private Problem reachSnapshotLimit() {
         scheduleVolume(3600);
-        var parts = List.of(new Command.TakeSnapshots.Part(VOLUME, epoch()));
+        var parts = List.of(new SnapshotCommand.TakeSnapshots.Part(VOLUME, epoch()));
         for (int i = 0; i < Limits.SNAPSHOTS_PER_VOLUME_MAX; i++) {
-            metadata.apply(new Command.TakeSnapshots(parts, "s" + i, i));
+            metadata.apply(new SnapshotCommand.TakeSnapshots(parts, "s" + i, i));
         }
         return new Problem("volume/db", () -> change("DELETE", "/v1/volumes/db/snapshots/s0", ""));
     }
@@ -543,7 +551,7 @@ class HealthCodesTest extends ApiFixture {
         start.run();
         JobRecord job = metadata.state().jobs().all().get(1L);
         metadata.apply(
-                new Command.AdvanceJob(
+                new JobCommand.AdvanceJob(
                         1,
                         job.index(),
                         JobRecord.State.FAILED,

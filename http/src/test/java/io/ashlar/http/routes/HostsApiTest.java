@@ -12,7 +12,8 @@ import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -116,7 +117,7 @@ class HostsApiTest extends ApiFixture {
                 .contains("node 2 lacks cluster key");
         // As a version before cluster keys left it.
         ChapSecrets old = new ChapSecrets(Secret.of("tell-nobody-1"), Optional.empty());
-        metadata.apply(new Command.SetChap("iqn.x:h", Optional.of(old)));
+        metadata.apply(new HostCommand.SetChap("iqn.x:h", Optional.of(old)));
         String newest = KEYS.keys().ids().getLast().toString();
         assertThat(failure(send("POST", "/v1/keys/rotate", ""), 409).message())
                 .isEqualTo("node 2 lacks cluster key " + newest);
@@ -127,8 +128,7 @@ class HostsApiTest extends ApiFixture {
         otherKeys.clear();
         ClusterKeys first = KEYS.keys().only(List.of(KEYS.keys().ids().getFirst()));
         metadata.apply(
-                new Command.CreateEncryptedVolume(
-                        new Command.CreateVolume(
+                new VolumeCommand.CreateVolume(
                                 "old",
                                 "default",
                                 1 << 20,
@@ -136,8 +136,7 @@ class HostsApiTest extends ApiFixture {
                                 512,
                                 0,
                                 new ProcessId(new NodeId(1), 101),
-                                -1),
-                        VolumeKey.create(first)));
+                                -1).encrypted(VolumeKey.create(first)));
         assertThat(get("/v1/volumes/old", Schemas.Volume.class).encrypted()).isTrue();
         assertThat(create("{\"name\": \"plain\", \"size\": \"1GiB\"}").encrypted()).isNull();
         down.add(3);
@@ -254,8 +253,8 @@ class HostsApiTest extends ApiFixture {
 
     @Test
     void deletesAHostThatAnEarlierReleaseStoredWithThePrefix() {
-        metadata.apply(new Command.CreateHost("initiatorname=iqn.x:h"));
-        metadata.apply(new Command.CreateHost("iqn.x:h"));
+        metadata.apply(new HostCommand.CreateHost("initiatorname=iqn.x:h"));
+        metadata.apply(new HostCommand.CreateHost("iqn.x:h"));
         assertThat(send("DELETE", "/v1/hosts/initiatorname=iqn.x:h", "").status()).isEqualTo(204);
         assertThat(metadata.state().hosts()).containsOnlyKeys("iqn.x:h");
     }

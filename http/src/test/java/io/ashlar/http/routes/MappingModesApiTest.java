@@ -7,10 +7,12 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.metadata.state.MappingBook;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.testsupport.Fixtures;
 import io.ashlar.volume.VolumeInfo;
 import io.ashlar.volume.ingress.Visibility;
@@ -105,8 +107,8 @@ class MappingModesApiTest extends ApiFixture {
         ok("PUT", A + "/volumes/db", EXCLUSIVE);
         for (Command command :
                 List.of(
-                        new Command.MapVolume(new Mapping("b", db, -1)),
-                        new Command.MapVolumeToGroup("g", db, -1))) {
+                        new HostCommand.MapVolume(new Mapping("b", db, -1)),
+                        new HostCommand.MapVolumeToGroup("g", db, -1))) {
             var result =
                     ControlStateMachine.apply(metadata.state(), metadata.state().index(), command);
             assertThat(result.outcome().toString())
@@ -203,7 +205,7 @@ class MappingModesApiTest extends ApiFixture {
 
     @Test
     void aMappingThatRacesWithTheDeletionWins() {
-        metadata.interpose(new Command.MapVolume(new Mapping("a", db, -1)));
+        metadata.interpose(new HostCommand.MapVolume(new Mapping("a", db, -1)));
         failure(query("DELETE", "/v1/volumes/db", "ifUnmapped=true", ""), 409);
         assertThat(seenBy("a")).hasSize(1);
     }
@@ -292,7 +294,7 @@ class MappingModesApiTest extends ApiFixture {
     @Test
     void theStatusNamesTheNvmeSubsystem() {
         assertThat(ok("GET", "/v1/status", "").hasNonNull("subsystemNqn")).isFalse();
-        metadata.apply(new Command.RegisterNode(Fixtures.node(4, 104).withNvme("127.0.0.4:4420")));
+        metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(4, 104).withNvme("127.0.0.4:4420")));
         assertThat(ok("GET", "/v1/status", "").path("subsystemNqn").asString())
                 .isEqualTo("nqn.2026-11.io.ashlar:" + Fixtures.CLUSTER);
     }

@@ -2,8 +2,8 @@ package io.ashlar.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.metadata.state.QosLimits;
-import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.volumes.SnapshotRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

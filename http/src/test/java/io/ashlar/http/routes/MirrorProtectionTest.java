@@ -3,10 +3,10 @@ package io.ashlar.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.control.health.MirrorMetrics;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupRepository;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoResult;
 import java.time.Duration;
@@ -72,7 +72,7 @@ class MirrorProtectionTest extends MirrorPair {
 
     private static void addRepository(MirrorSide side) {
         side.metadata.apply(
-                new Command.SetBackupRepository(
+                new BackupCommand.SetBackupRepository(
                         new BackupRepository(
                                 "nas",
                                 "/nas",

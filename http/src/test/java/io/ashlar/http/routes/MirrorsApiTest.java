@@ -6,7 +6,7 @@ import io.ashlar.control.core.Caller;
 import io.ashlar.control.mirrors.MirrorWorkers;
 import io.ashlar.control.tasks.TaskRunner;
 import io.ashlar.http.contract.ApiRequest;
-import io.ashlar.metadata.state.MirrorPoint;
+import io.ashlar.metadata.mirrors.MirrorPoint;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

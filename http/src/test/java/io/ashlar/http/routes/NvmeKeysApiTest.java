@@ -9,8 +9,8 @@ import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.http.contract.ApiRequest;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.HostRecord;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.HostRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -139,7 +139,7 @@ class NvmeKeysApiTest extends ApiFixture {
         done("POST", "/v1/hosts", "{\"name\": \"" + NQN + "\"}");
         ClusterKeys oldest = KEYS.keys().only(List.of(KEYS.keys().ids().getFirst()));
         metadata.apply(
-                new Command.SetNvmeKeys(
+                new HostCommand.SetNvmeKeys(
                         NQN, SealedNvmeKeys.NONE, SealedNvmeKeys.of(oldest, NQN, all)));
         assertThat(get("/v1/keys", Schemas.Key[].class)[0].hosts()).isEqualTo(1);
         done("POST", "/v1/keys/rotate", "");

@@ -11,8 +11,8 @@ import io.ashlar.control.core.Environment;
 import io.ashlar.control.hosts.PathOperations;
 import io.ashlar.http.client.NodeClient;
 import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.HostProtocol;
 import java.time.Duration;
@@ -57,8 +57,8 @@ class PathOperationsTest {
         ApiFixture fixture = new ApiFixture();
         ControlAccess control =
                 new ControlAccess(fixture.metadata, Environment.system(System::nanoTime));
-        control.submit(new Command.CreateHost(HOST));
-        control.submit(new Command.SetNqn(HOST, NQN, true));
+        control.submit(new HostCommand.CreateHost(HOST));
+        control.submit(new HostCommand.SetNqn(HOST, NQN, true));
         NodeId self = new NodeId(1);
         fixture.associations.put(
                 HostProtocol.ISCSI, List.of(new AssociationId("unknown", "unknown,i,0x1", self)));

@@ -3,11 +3,12 @@ package io.ashlar.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,9 +27,9 @@ class ProjectLimitsApiTest extends ProjectFixture {
         for (int i = 1; i < Limits.VOLUME_JOBS_MAX / Limits.PROJECT_SHARE_DIVISOR; i++) {
             var clone = new VolumeId(fixture.metadata.state().nextVolumeId());
             fixture.metadata.apply(
-                    new Command.CloneVolume("acme:c" + i, db.id(), 1, db.owner(), -1));
+                    new SnapshotCommand.CloneVolume("acme:c" + i, db.id(), 1, db.owner(), -1));
             fixture.metadata.apply(
-                    new Command.StartJob(
+                    new JobCommand.StartJob(
                             new JobKind.Flatten(clone, 2),
                             new JobStamp(db.owner().node(), 1, true)));
         }

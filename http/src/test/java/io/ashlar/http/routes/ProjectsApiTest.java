@@ -3,11 +3,13 @@ package io.ashlar.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.SnapshotSchedule;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,7 +59,7 @@ class ProjectsApiTest extends ProjectFixture {
         snapshot(token, "db", "large");
         VolumeRecord db = fixture.metadata.state().volumeNamed("acme:db").orElseThrow();
         fixture.metadata.apply(
-                new Command.ShrinkVolume(db.id(), db.accessEpoch(), db.bytes(), 1 << 20, "", 0));
+                new VolumeCommand.ShrinkVolume(db.id(), db.accessEpoch(), db.bytes(), 1 << 20, "", 0));
         snapshot(token, "db", "small");
         volume(token, "old");
         ok(token, "DELETE", "/v1/volumes/old", "");
@@ -99,7 +101,7 @@ class ProjectsApiTest extends ProjectFixture {
         ok(token, "PUT", "/v1/schedules/hourly", "{'volumes':['db'],'everySeconds':3600,'keep':1}");
         SnapshotSchedule schedule = fixture.metadata.state().schedules().get("acme:hourly");
         Command take =
-                Command.TakeSnapshots.at(
+                SnapshotCommand.TakeSnapshots.at(
                         new TreeMap<>(Map.of(db, 1L)), schedule.snapshotName(0), 0);
         assertThat(
                         ControlStateMachine.apply(fixture.metadata.state(), Long.MAX_VALUE, take)

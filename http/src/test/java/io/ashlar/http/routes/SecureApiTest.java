@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.http.contract.ApiRequest;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.NodeKeyManager;
 import io.ashlar.security.PeerInvitation;
@@ -134,7 +135,7 @@ class SecureApiTest extends SecureApiFixture {
         for (String role : ROLES) {
             tokens.put(role, token(role, role, null));
         }
-        fixture.metadata.apply(new Command.RegisterNode(Fixtures.node(4, 104)));
+        fixture.metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(4, 104)));
         for (String volume : List.of("db", "base")) {
             json(send(ROOT, "POST", "/v1/volumes", Map.of("name", volume, "size", "1MiB")));
         }
@@ -156,7 +157,7 @@ class SecureApiTest extends SecureApiFixture {
 
     private void checkJob(JobCase job, Map<String, String> tokens) throws Exception {
         long id = asLeastRole(job.role, tokens, "/v1/jobs", job.body).path("id").asLong();
-        for (var action : Command.ChangeJob.Wish.values()) {
+        for (var action : JobCommand.ChangeJob.Wish.values()) {
             String path = "/v1/jobs/" + id + "/" + action.name().toLowerCase(Locale.ROOT);
             asLeastRole(job.role, tokens, path, null);
         }

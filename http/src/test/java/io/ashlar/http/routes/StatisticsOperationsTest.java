@@ -13,8 +13,8 @@ import io.ashlar.control.core.Environment;
 import io.ashlar.control.health.StatisticsOperations;
 import io.ashlar.http.client.NodeClient;
 import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.Fixtures;
 import io.ashlar.volume.LatencyBuckets;
@@ -71,7 +71,7 @@ class StatisticsOperationsTest {
     @BeforeEach
     void createVolume() {
         metadata.apply(
-                new Command.CreateVolume(
+                new VolumeCommand.CreateVolume(
                         "db",
                         "default",
                         4096,

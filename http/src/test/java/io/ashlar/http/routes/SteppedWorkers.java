@@ -2,7 +2,7 @@ package io.ashlar.http.routes;
 
 import io.ashlar.control.mirrors.MirrorServices;
 import io.ashlar.control.mirrors.MirrorWorker;
-import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.mirrors.Mirror;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

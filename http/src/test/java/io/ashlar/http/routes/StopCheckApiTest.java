@@ -7,7 +7,7 @@ import io.ashlar.api.Schemas.StopObstacle;
 import io.ashlar.common.NodeId;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.planning.Planner;
 import io.ashlar.testsupport.Fixtures;
 import java.util.List;
@@ -68,15 +68,15 @@ class StopCheckApiTest extends ApiFixture {
     /** The next step of a rolling restart must wait for the catch-up. */
     @Test
     void aRestartedNodeCountsOnlyWhenItIsInSync() {
-        metadata.apply(new Command.ReturnNode(Fixtures.node(2, 202)));
+        metadata.apply(new ClusterCommand.ReturnNode(Fixtures.node(2, 202)));
         assertThat(codes("3")).containsExactly("GROUPS_UNAVAILABLE");
     }
 
     @Test
     void aPoolCountsOnlyIfItHasReplicasOnTheNodes() {
-        metadata.apply(new Command.RegisterNode(Fixtures.node(4, 104)));
+        metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(4, 104)));
         var fourth = List.of(metadata.state().nodes().get(new NodeId(4)));
-        metadata.apply(new Command.CreatePool("single", 1, 1, Planner.place(8, 1, fourth)));
+        metadata.apply(new ClusterCommand.CreatePool("single", 1, 1, Planner.place(8, 1, fourth)));
         assertThat(check("3,4").reasons())
                 .singleElement()
                 .matches(reason -> reason.message().startsWith("pool single: 8 of 8"));

@@ -6,7 +6,8 @@ import io.ashlar.api.Schemas;
 import io.ashlar.common.VolumeId;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.VolumeCounters;
 import java.time.Duration;
@@ -26,7 +27,7 @@ class VolumesApiTest extends ApiFixture {
                 Runnable::run,
                 state ->
                         state.volumeNamed("a")
-                                .map(v -> new Command.DeleteVolume(v.id(), v.accessEpoch()))
+                                .map(v -> new VolumeCommand.DeleteVolume(v.id(), v.accessEpoch()))
                                 .ifPresent(metadata::apply));
         ApiResponse response = send("POST", "/v1/volumes", "{\"name\": \"a\", \"bytes\": 4096}");
         assertThat(failure(response, 503).code()).isEqualTo("unknown_outcome");
@@ -129,7 +130,7 @@ class VolumesApiTest extends ApiFixture {
 
     private void mapBeforeNextCommand(String volume) {
         metadata.interpose(
-                new Command.MapToEveryHost(
+                new HostCommand.MapToEveryHost(
                         metadata.state().volumeNamed(volume).orElseThrow().id(), -1));
     }
 
@@ -321,7 +322,7 @@ class VolumesApiTest extends ApiFixture {
     @Test
     void ofTwoRenamesAtOnceOneIsRefused() {
         Schemas.Volume made = create("{\"name\": \"db\", \"size\": \"1GiB\"}");
-        metadata.interpose(new Command.RenameVolume(new VolumeId(made.id()), "db", "one"));
+        metadata.interpose(new VolumeCommand.RenameVolume(new VolumeId(made.id()), "db", "one"));
         failure(send("PUT", "/v1/volumes/db/name", "{\"name\": \"two\"}"), 409);
         assertThat(get("/v1/volumes/one", Schemas.Volume.class).id()).isEqualTo(made.id());
     }

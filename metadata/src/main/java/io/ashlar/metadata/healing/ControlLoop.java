@@ -7,15 +7,18 @@ import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.Isolation;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.command.AdminRequest;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.AdminRequest;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -88,7 +91,7 @@ public final class ControlLoop {
     public static VolumeMover byForce(MetadataClient metadata, Shard shard) {
         return (volume, to, done) ->
                 metadata.submit(
-                        new Command.TakeOwnership(volume.id(), volume.accessEpoch(), to.process()),
+                        new VolumeCommand.TakeOwnership(volume.id(), volume.accessEpoch(), to.process()),
                         shard,
                         outcome -> done.accept(problem(outcome)));
     }
@@ -123,13 +126,13 @@ public final class ControlLoop {
                         state, process -> isFit(state, process), links.get(), clock.nanos(), stamp);
         for (Command job : plan.jobs()) {
             pending++;
-            if (job instanceof Command.PurgeVolume purge) {
+            if (job instanceof VolumeCommand.PurgeVolume purge) {
                 purge(state, purge, stamp.millis());
             } else {
                 metadata.submit(job, shard, outcome -> onEnd(job.toString(), problem(outcome)));
             }
         }
-        for (Command.RetargetGroup retarget : plan.retargets()) {
+        for (ClusterCommand.RetargetGroup retarget : plan.retargets()) {
             pending++;
             metadata.submit(
                     retarget,
@@ -168,7 +171,7 @@ public final class ControlLoop {
     }
 
     /** Purges a volume with an audit log entry, like an API request. */
-    private void purge(ControlState state, Command.PurgeVolume purge, long millis) {
+    private void purge(ControlState state, VolumeCommand.PurgeVolume purge, long millis) {
         String name = state.nameOf(purge.volume());
         VolumeRecord volume = state.volumes().get(purge.volume());
         String reason =
@@ -187,7 +190,7 @@ public final class ControlLoop {
                         "DELETE /v1/trash/" + purge.volume().value(),
                         name + reason);
         metadata.submit(
-                new Command.Administer(asked, purge),
+                new AccessCommand.Administer(asked, purge),
                 shard,
                 outcome -> {
                     if (outcome instanceof Outcome.Applied) {

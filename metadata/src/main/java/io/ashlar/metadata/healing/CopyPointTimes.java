@@ -1,11 +1,12 @@
 package io.ashlar.metadata.healing;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.CopyPointRecord;
 import io.ashlar.metadata.state.PoolMoves;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.CopyPointRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +38,7 @@ final class CopyPointTimes {
                 if (nowNanos - since >= CopyPointRecord.KEPT.toNanos()
                         && ends.size() < max
                         && !PoolMoves.needs(state, key.volume, key.layer)) {
-                    ends.add(new Command.EndCopyPoint(key.volume, key.layer, key.isOver));
+                    ends.add(new SnapshotCommand.EndCopyPoint(key.volume, key.layer, key.isOver));
                 }
             }
         }

@@ -2,15 +2,17 @@ package io.ashlar.metadata.healing;
 
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.ProjectUsage;
 import io.ashlar.metadata.state.ProjectView;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -51,7 +53,7 @@ final class DeletedVolumes {
                         .filter(volume ->
                                 volume.isDeletedAncestor() && !needed.contains(volume.id()))
                         .map(volume ->
-                                new Command.PurgeVolume(
+                                new VolumeCommand.PurgeVolume(
                                         volume.id(),
                                         volume.traits().trashed().orElseThrow().millis()));
         Set<VolumeId> aboveQuota = aboveQuota(state);
@@ -62,7 +64,7 @@ final class DeletedVolumes {
                                 needsFlatten(volume, deleted, aboveQuota)
                                         && !full.contains(volume.project())
                                         && mayFlatten(state, volume))
-                        .map(volume -> new Command.StartJob(flatten(volume), stamp));
+                        .map(volume -> new JobCommand.StartJob(flatten(volume), stamp));
         return Stream.concat(purges, flattens).limit(max).toList();
     }
 

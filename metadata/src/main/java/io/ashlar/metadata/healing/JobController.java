@@ -3,19 +3,20 @@ package io.ashlar.metadata.healing;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.VolumeJobs;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.healing.HealingRules.Rule;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.jobs.JobRecord.State;
+import io.ashlar.metadata.jobs.rules.VolumeJobs;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobRecord.State;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -80,7 +81,7 @@ final class JobController {
             }
             JobKind kind = new JobKind.Rebuild(node.process());
             if (state.jobs().openLike(kind).isEmpty()) {
-                commands.add(new Command.StartJob(kind, stamp));
+                commands.add(new JobCommand.StartJob(kind, stamp));
             }
         }
     }
@@ -109,7 +110,7 @@ final class JobController {
             if (volume != null && !volume.isTrashed() && !state.recovery().isOpen()) {
                 JobKind kind = new JobKind.Flatten(id, volume.layers().since());
                 if (state.jobs().openLike(kind).isEmpty()) {
-                    commands.add(new Command.StartJob(kind, stamp));
+                    commands.add(new JobCommand.StartJob(kind, stamp));
                 }
             }
         }
@@ -123,7 +124,7 @@ final class JobController {
                 || wasCancelled(kind)) {
             return;
         }
-        commands.add(new Command.StartJob(kind, stamp));
+        commands.add(new JobCommand.StartJob(kind, stamp));
     }
 
     private boolean wasCancelled(JobKind.Rebalance kind) {
@@ -191,7 +192,7 @@ final class JobController {
                     default -> null;
                 };
         if (judgement != null && judgement.state == State.CANCELLED) {
-            commands.add(new Command.ChangeJob(job.id(), Command.ChangeJob.Wish.CANCEL, stamp));
+            commands.add(new JobCommand.ChangeJob(job.id(), JobCommand.ChangeJob.Wish.CANCEL, stamp));
         }
     }
 
@@ -208,7 +209,7 @@ final class JobController {
                 || total != job.total()
                 || !note.equals(job.note())) {
             commands.add(
-                    new Command.AdvanceJob(
+                    new JobCommand.AdvanceJob(
                             job.id(), job.index(), judgement.state, done, total, note, stamp));
         }
     }

@@ -4,21 +4,22 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.healing.HealingRules.Rule;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.PoolPlans;
-import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Placement;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +76,7 @@ public final class PlacementController {
      *     copy points
      */
     public record Plan(
-            List<Command.RetargetGroup> retargets,
+            List<ClusterCommand.RetargetGroup> retargets,
             SortedMap<VolumeId, NodeId> volumes,
             List<Command> jobs) {}
 
@@ -109,7 +110,7 @@ public final class PlacementController {
         for (Pool pool : state.pools().values()) {
             Optional<Command> change = changes.next(pool);
             change.ifPresent(commands::add);
-            if (!(change.orElse(null) instanceof Command.SplitPool)) { // smaller groups move less
+            if (!(change.orElse(null) instanceof ClusterCommand.SplitPool)) { // smaller groups move less
                 plans.retarget(state, pool, situation.leaving(), situation.silent(), links)
                         .forEach(moves::take);
             }
@@ -135,7 +136,7 @@ public final class PlacementController {
      * moving to a reachable target is not retargeted, since its catch-up would restart.
      */
     private static final class Moves {
-        final List<Command.RetargetGroup> taken = new ArrayList<>();
+        final List<ClusterCommand.RetargetGroup> taken = new ArrayList<>();
 
         /** Groups that should move for balance. */
         int uneven;
@@ -241,7 +242,7 @@ public final class PlacementController {
                 }
                 note(group, receivers);
             }
-            taken.add(new Command.RetargetGroup(pg, group.placement(), wanted));
+            taken.add(new ClusterCommand.RetargetGroup(pg, group.placement(), wanted));
         }
     }
 

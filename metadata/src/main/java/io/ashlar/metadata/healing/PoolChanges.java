@@ -1,12 +1,13 @@
 package io.ashlar.metadata.healing;
 
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ReplicaCountRules;
-import io.ashlar.metadata.command.SplitRules;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.rules.ReplicaCountRules;
+import io.ashlar.metadata.cluster.rules.SplitRules;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.planning.GroupCounts;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Pool;
 import java.util.Collections;
 import java.util.Optional;
 
@@ -25,10 +26,10 @@ final class PoolChanges {
     /** The command that is due for a pool. */
     Optional<Command> next(Pool pool) {
         if (ReplicaCountRules.attainableMinimum(state, pool) > pool.inSyncMin()) {
-            return Optional.of(new Command.RaiseInSyncMin(pool.id()));
+            return Optional.of(new ClusterCommand.RaiseInSyncMin(pool.id()));
         }
         int count = Math.min(counts.wanted(pool), SplitRules.countMax(state, pool));
-        var split = new Command.SplitPool(pool.id(), count);
+        var split = new ClusterCommand.SplitPool(pool.id(), count);
         boolean isDue =
                 count > pool.pgCount()
                         && state.versions().active() >= split.formatVersion()

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.healing;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;

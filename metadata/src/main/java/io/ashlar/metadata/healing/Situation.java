@@ -1,14 +1,14 @@
 package io.ashlar.metadata.healing;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.healing.HealingRules.Rule;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.planning.Obstacle;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
-import io.ashlar.metadata.state.PgConfig;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedSet;

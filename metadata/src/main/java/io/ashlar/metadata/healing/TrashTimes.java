@@ -1,11 +1,12 @@
 package io.ashlar.metadata.healing;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Command.AgeTrash;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.metadata.state.VolumeTraits.Trashed;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeCommand.AgeTrash;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeTraits.Trashed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,7 +51,7 @@ final class TrashTimes {
             long leftMillis = trashed.leftMillis() - TimeUnit.NANOSECONDS.toMillis(passedNanos);
             if (leftMillis <= 0) {
                 if (commands.size() < max && volume.layers().protectedSnapshots().isEmpty()) {
-                    commands.add(new Command.PurgeVolume(volume.id(), trashed.millis()));
+                    commands.add(new VolumeCommand.PurgeVolume(volume.id(), trashed.millis()));
                 }
             } else if (passedNanos >= NOTED_EVERY.toNanos() / 2
                     && older.size() < AgeTrash.VOLUMES_MAX) {

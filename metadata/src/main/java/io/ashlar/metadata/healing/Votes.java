@@ -1,12 +1,12 @@
 package io.ashlar.metadata.healing;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.access.Administration;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.engine.Voter;
-import io.ashlar.metadata.state.Administration;
+import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.ashlar.metadata.planning;
 
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.LongSummaryStatistics;
 import java.util.TreeMap;
 

@@ -1,11 +1,11 @@
 package io.ashlar.metadata.planning;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Pool;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

@@ -2,11 +2,11 @@ package io.ashlar.metadata.planning;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Placement;
-import io.ashlar.metadata.state.Pool;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.ashlar.metadata.planning;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

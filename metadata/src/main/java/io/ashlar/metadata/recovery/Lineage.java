@@ -2,14 +2,14 @@ package io.ashlar.metadata.recovery;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
-import io.ashlar.metadata.state.AuditEntry;
+import io.ashlar.metadata.access.AuditEntry;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

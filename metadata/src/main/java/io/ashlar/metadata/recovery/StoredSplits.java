@@ -2,9 +2,9 @@ package io.ashlar.metadata.recovery;
 
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.state.Survey.Replica;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.ashlar.metadata.recovery;
 
 import io.ashlar.common.PgId;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.Survey;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 

@@ -2,8 +2,9 @@ package io.ashlar.metadata.replica;
 
 import io.ashlar.common.Build;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.wire.EntryCodec;
 import io.ashlar.metadata.wire.Envelope;
@@ -43,7 +44,7 @@ public final class ControlReplica {
         for (Envelope envelope : envelopes) {
             Outcome outcome = sessions.repeatOf(envelope, index);
             if (outcome == null) {
-                ControlStateMachine.Result result =
+                Result result =
                         ControlStateMachine.apply(state, index, envelope.command());
                 state = result.state();
                 outcome = result.outcome();

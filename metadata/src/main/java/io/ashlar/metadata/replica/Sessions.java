@@ -1,6 +1,6 @@
 package io.ashlar.metadata.replica;
 
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.wire.Envelope;
 import io.ashlar.metadata.wire.SessionImage;
 import io.ashlar.metadata.wire.SnapshotCodec;

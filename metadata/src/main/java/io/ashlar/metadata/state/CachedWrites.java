@@ -2,6 +2,11 @@ package io.ashlar.metadata.state;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -5,6 +5,32 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.access.Access;
+import io.ashlar.metadata.access.Administration;
+import io.ashlar.metadata.backups.BackupBook;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.Versions;
+import io.ashlar.metadata.hosts.HostGroup;
+import io.ashlar.metadata.hosts.HostRecord;
+import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.jobs.JobBoard;
+import io.ashlar.metadata.mirrors.MirrorBook;
+import io.ashlar.metadata.model.MapByVolume;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.projects.Projects;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
+import io.ashlar.metadata.volumes.ImportBook;
+import io.ashlar.metadata.volumes.ImportRecord;
+import io.ashlar.metadata.volumes.QosSettings;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeLookup;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -72,7 +98,7 @@ public record ControlState(
         MappingBook mappingBook,
         Projects projects,
         BackupBook backups,
-        MirrorBook mirrors) {
+        MirrorBook mirrors) implements VolumeLookup {
     private static final UUID NO_CLUSTER = new UUID(0, 0);
     private static final ControlState INITIAL =
             new ControlState(
@@ -201,7 +227,7 @@ public record ControlState(
         return false;
     }
 
-    /** Whether an import, a restore or a mirror writes the volume, so that schedules skip it. */
+    @Override
     public boolean isIncomplete(VolumeId volume) {
         return imports.running().containsKey(volume)
                 || backups.bases().containsKey(volume)
@@ -599,4 +625,22 @@ public record ControlState(
                     mirrors);
         }
     }
+
+/** A volume that is known to exist. */
+public VolumeRecord volume(VolumeId id) { return Objects.requireNonNull(volumes().get(id), "a volume"); }
+
+/** The mappings of a host, by exactly this name. */
+public SortedMap<Integer, Mapping> ownMappings(String host) { return mappings.getOrDefault(host, Collections.emptySortedMap()); }
+    /**
+     * Whether an initiator port may access the volume: during an import only that import may, and
+     * an ended import never may. Hosts may access a mirrored volume only on its source.
+     */
+    public boolean permits(VolumeId volume, String initiatorPort) {
+        ImportRecord running = imports().running().get(volume);
+        return running == null
+                ? !ImportRecord.isImport(initiatorPort) && !mirrors().isStandby(volume)
+                : initiatorPort.equals(running.host());
+    }
+
+
 }

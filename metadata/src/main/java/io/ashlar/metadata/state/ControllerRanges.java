@@ -1,6 +1,7 @@
 package io.ashlar.metadata.state;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.NodeRecord;
 import java.util.BitSet;
 import java.util.OptionalInt;
 

@@ -1,7 +1,9 @@
 package io.ashlar.metadata.state;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.state.JobKind.MovePool;
+import io.ashlar.metadata.jobs.JobKind.MovePool;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,7 +1,9 @@
 package io.ashlar.metadata.state;
 
 import io.ashlar.common.Sizes;
-import io.ashlar.metadata.state.VolumeTotals.Sum;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.volumes.VolumeTable;
+import io.ashlar.metadata.volumes.VolumeTotals.Sum;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;

@@ -1,6 +1,24 @@
 package io.ashlar.metadata.state;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.access.Access;
+import io.ashlar.metadata.access.Administration;
+import io.ashlar.metadata.access.AuditEntry;
+import io.ashlar.metadata.backups.BackupBook;
+import io.ashlar.metadata.hosts.HostGroup;
+import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.jobs.JobBoard;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.mirrors.MirrorBook;
+import io.ashlar.metadata.model.LazyMap;
+import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.projects.Projects;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
+import io.ashlar.metadata.volumes.ImportBook;
+import io.ashlar.metadata.volumes.QosSettings;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +29,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -30,7 +47,7 @@ public final class ProjectView {
         this.project = project;
         if (project.isEmpty()) {
             var own = new TreeMap<>(retained(state.volumes(), (_, volume) -> isOwn(volume.name())));
-            own.replaceAll((_, volume) -> withLocalNames(volume));
+            own.replaceAll((_, volume) -> volume.withLocalNames());
             volumes = own;
             state.hosts().keySet().stream()
                     .filter(host -> state.projects().ofHost(host).isEmpty())
@@ -54,18 +71,7 @@ public final class ProjectView {
         return new ProjectView(state, project).filtered();
     }
 
-    /** A volume as its project sees it. */
-    static VolumeRecord withLocalNames(VolumeRecord volume) {
-        Optional<VolumeTraits.Trashed> trashed =
-                volume.traits()
-                        .trashed()
-                        .map(each ->
-                                each.withMappings(
-                                        each.hosts(),
-                                        withKeys(each.groups(), Projects::localName)));
-        VolumeRecord named = volume.named(Projects.localName(volume.name()));
-        return trashed.isEmpty() ? named : named.with(volume.traits().with(trashed));
-    }
+
 
     /** The volume of a job that a project may see and start; empty for the cluster's own jobs. */
     public static Optional<VolumeId> volumeOf(JobKind kind) {
@@ -176,7 +182,7 @@ public final class ProjectView {
     private Optional<SortedMap<MappingTarget, MappingBook.Entry>> seen(
             SortedMap<MappingTarget, MappingBook.Entry> modes) {
         var own =
-                withKeys(
+                SortedMaps.withKeys(
                         retained(modes, (target, _) -> isOwn(target)),
                         target -> target.renamed(Projects::localName));
         return own.isEmpty()
@@ -245,14 +251,10 @@ public final class ProjectView {
     }
 
     private <V> SortedMap<String, V> byLocalName(SortedMap<String, V> map) {
-        return withKeys(retained(map, (name, _) -> isOwn(name)), Projects::localName);
+        return SortedMaps.withKeys(retained(map, (name, _) -> isOwn(name)), Projects::localName);
     }
 
-    private static <K, V> SortedMap<K, V> withKeys(SortedMap<K, V> map, UnaryOperator<K> change) {
-        SortedMap<K, V> changed = new TreeMap<>();
-        map.forEach((key, value) -> changed.put(change.apply(key), value));
-        return changed;
-    }
+
 
     private static <K, V> SortedMap<K, V> retained(SortedMap<K, V> map, BiPredicate<K, V> isKept) {
         SortedMap<K, V> kept = new TreeMap<>();

@@ -2,6 +2,7 @@ package io.ashlar.metadata.state;
 
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;

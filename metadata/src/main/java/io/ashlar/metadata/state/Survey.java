@@ -3,6 +3,7 @@ package io.ashlar.metadata.state;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.cluster.NodeRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

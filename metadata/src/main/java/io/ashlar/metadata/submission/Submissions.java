@@ -1,9 +1,9 @@
 package io.ashlar.metadata.submission;
 
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.engine.ConsensusEngine;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.replica.ControlReplica;
 import io.ashlar.metadata.wire.EntryCodec;
 import io.ashlar.metadata.wire.Envelope;

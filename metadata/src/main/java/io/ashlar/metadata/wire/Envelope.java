@@ -1,6 +1,6 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.model.Command;
 import java.util.UUID;
 
 /**

@@ -2,7 +2,7 @@ package io.ashlar.metadata.wire;
 
 import com.google.protobuf.ByteString;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.wire.frozen.CommandCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

@@ -7,15 +7,16 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.BackupBook;
-import io.ashlar.metadata.state.BackupPolicy;
-import io.ashlar.metadata.state.BackupRepository;
-import io.ashlar.metadata.state.BackupSelection;
-import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.backups.BackupBook;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupRepository;
+import io.ashlar.metadata.backups.BackupSelection;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.ExternalBase;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ExternalBase;
-import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.wire.proto.Proto;
 import java.util.Collections;
 import java.util.Optional;
@@ -73,7 +74,7 @@ final class ProtoBackupCodec {
 
     // ---- repositories
 
-    static Proto.SetBackupRepository.Builder toMessage(Command.SetBackupRepository command) {
+    static Proto.SetBackupRepository.Builder toMessage(BackupCommand.SetBackupRepository command) {
         var message =
                 Proto.SetBackupRepository.newBuilder()
                         .setRepository(toMessage(command.repository()));
@@ -82,7 +83,7 @@ final class ProtoBackupCodec {
     }
 
     static Command read(Proto.SetBackupRepository message) {
-        return new Command.SetBackupRepository(
+        return new BackupCommand.SetBackupRepository(
                 repository(message.getRepository()),
                 message.hasExpected()
                         ? Optional.of(sealed(message.getExpected()))
@@ -130,7 +131,7 @@ final class ProtoBackupCodec {
 
     // ---- policies
 
-    static Proto.SetBackupPolicy.Builder toMessage(Command.SetBackupPolicy command) {
+    static Proto.SetBackupPolicy.Builder toMessage(BackupCommand.SetBackupPolicy command) {
         return Proto.SetBackupPolicy.newBuilder()
                 .setPolicy(toMessage(command.name(), command.volumes(), command.settings()))
                 .setSeries(ProtoVolumeCodec.toMessage(command.series()))
@@ -139,7 +140,7 @@ final class ProtoBackupCodec {
 
     static Command read(Proto.SetBackupPolicy message) {
         Proto.BackupPolicy policy = message.getPolicy();
-        return new Command.SetBackupPolicy(
+        return new BackupCommand.SetBackupPolicy(
                 policy.getName(),
                 volumes(policy),
                 settings(policy),
@@ -192,7 +193,7 @@ final class ProtoBackupCodec {
 
     // ---- bases
 
-    static Proto.CreateWithBase.Builder toMessage(Command.CreateWithBase command) {
+    static Proto.CreateWithBase.Builder toMessage(BackupCommand.CreateWithBase command) {
         return Proto.CreateWithBase.newBuilder()
                 .setCreation(NestedCommands.write(command.creation()))
                 .setBase(toMessage(command.base()))
@@ -202,7 +203,7 @@ final class ProtoBackupCodec {
     }
 
     static Command read(Proto.CreateWithBase message) {
-        return new Command.CreateWithBase(
+        return new BackupCommand.CreateWithBase(
                 NestedCommands.read(message.getCreation()),
                 base(message.getBase()),
                 new JobStamp(

@@ -4,10 +4,12 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.BackupRun;
-import io.ashlar.metadata.state.BackupStatus;
-import io.ashlar.metadata.state.BackupTask;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupRun;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupTask;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.wire.proto.Proto;
 import java.util.Collections;
 import java.util.Optional;
@@ -19,19 +21,19 @@ import java.util.TreeSet;
 final class ProtoBackupStatusCodec {
     private ProtoBackupStatusCodec() {}
 
-    static Proto.SetBackupStatus.Builder toMessage(Command.SetBackupStatus command) {
+    static Proto.SetBackupStatus.Builder toMessage(BackupCommand.SetBackupStatus command) {
         return Proto.SetBackupStatus.newBuilder()
                 .setPolicy(command.policy())
                 .setExpectedRevision(command.expectedRevision())
                 .setStatus(toMessage(command.status()));
     }
 
-    static Command.SetBackupStatus read(Proto.SetBackupStatus message) {
-        return new Command.SetBackupStatus(
+    static BackupCommand.SetBackupStatus read(Proto.SetBackupStatus message) {
+        return new BackupCommand.SetBackupStatus(
                 message.getPolicy(), message.getExpectedRevision(), read(message.getStatus()));
     }
 
-    static Proto.BeginBackup.Builder toMessage(Command.BeginBackup command) {
+    static Proto.BeginBackup.Builder toMessage(BackupCommand.BeginBackup command) {
         return Proto.BeginBackup.newBuilder()
                 .setChange(toMessage(command.change()))
                 .setSnapshots(NestedCommands.write(command.snapshots()));
@@ -39,8 +41,8 @@ final class ProtoBackupStatusCodec {
 
     static Command read(Proto.BeginBackup message) {
         if (NestedCommands.read(message.getSnapshots())
-                instanceof Command.TakeSnapshots snapshots) {
-            return new Command.BeginBackup(read(message.getChange()), snapshots);
+                instanceof SnapshotCommand.TakeSnapshots snapshots) {
+            return new BackupCommand.BeginBackup(read(message.getChange()), snapshots);
         }
         throw new WireFormatException("a backup without snapshots");
     }

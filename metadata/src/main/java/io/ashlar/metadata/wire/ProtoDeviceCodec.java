@@ -5,9 +5,10 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.wire.proto.Proto;
 import java.util.List;
 import java.util.TreeSet;
@@ -17,7 +18,7 @@ import java.util.UUID;
 final class ProtoDeviceCodec {
     private ProtoDeviceCodec() {}
 
-    static Proto.MoveReplica toMessage(Command.MoveReplica command) {
+    static Proto.MoveReplica toMessage(ClusterCommand.MoveReplica command) {
         return Proto.MoveReplica.newBuilder()
                 .setPool(command.pg().pool())
                 .setGroup(command.pg().index())
@@ -28,14 +29,14 @@ final class ProtoDeviceCodec {
     }
 
     static Command read(Proto.MoveReplica message) {
-        return new Command.MoveReplica(
+        return new ClusterCommand.MoveReplica(
                 new PgId(message.getPool(), message.getGroup()),
                 message.getExpectedEpoch(),
                 new ProcessId(node(message.getDevice()), message.getIncarnation()),
                 device(message.getDevice()));
     }
 
-    static Proto.DrainDevice toMessage(Command.DrainDevice command) {
+    static Proto.DrainDevice toMessage(ClusterCommand.DrainDevice command) {
         return Proto.DrainDevice.newBuilder()
                 .setDevice(toMessage(command.node(), command.device()))
                 .setIsDraining(command.isDraining())
@@ -43,7 +44,7 @@ final class ProtoDeviceCodec {
     }
 
     static Command read(Proto.DrainDevice message) {
-        return new Command.DrainDevice(
+        return new ClusterCommand.DrainDevice(
                 node(message.getDevice()), device(message.getDevice()), message.getIsDraining());
     }
 

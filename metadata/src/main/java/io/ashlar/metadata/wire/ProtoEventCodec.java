@@ -1,6 +1,6 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.metadata.state.ClusterEvent;
+import io.ashlar.metadata.health.ClusterEvent;
 import io.ashlar.metadata.wire.proto.Proto;
 import java.util.List;
 

@@ -4,11 +4,13 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.MappingBook;
-import io.ashlar.metadata.state.MappingMode;
-import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.MappingBook;
+import io.ashlar.metadata.hosts.MappingMode;
+import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.wire.proto.Proto;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +24,7 @@ import java.util.TreeSet;
 final class ProtoMappingCodec {
     private ProtoMappingCodec() {}
 
-    static Proto.MapWithMode toMessage(Command.MapWithMode command) {
+    static Proto.MapWithMode toMessage(HostCommand.MapWithMode command) {
         var message =
                 Proto.MapWithMode.newBuilder()
                         .setVolume(command.volume().value())
@@ -37,14 +39,14 @@ final class ProtoMappingCodec {
         };
     }
 
-    static Command.MapWithMode read(Proto.MapWithMode message) {
+    static HostCommand.MapWithMode read(Proto.MapWithMode message) {
         MappingTarget target =
                 switch (message.getTargetCase()) {
                     case HOST -> MappingTarget.host(message.getHost());
                     case GROUP -> MappingTarget.group(message.getGroup());
                     case TARGET_NOT_SET -> MappingTarget.ANY_HOST;
                 };
-        return new Command.MapWithMode(
+        return new HostCommand.MapWithMode(
                 target,
                 new VolumeId(message.getVolume()),
                 message.getLun(),
@@ -52,7 +54,7 @@ final class ProtoMappingCodec {
                 message.getAvoidsFreedLuns());
     }
 
-    static Proto.MapSnapshot toMessage(Command.MapSnapshot command) {
+    static Proto.MapSnapshot toMessage(SnapshotCommand.MapSnapshot command) {
         return Proto.MapSnapshot.newBuilder()
                 .setMapping(toMessage(command.mapping()))
                 .setLayer(command.layer())
@@ -62,7 +64,7 @@ final class ProtoMappingCodec {
     }
 
     static Command read(Proto.MapSnapshot message) {
-        return new Command.MapSnapshot(
+        return new SnapshotCommand.MapSnapshot(
                 read(message.getMapping()),
                 message.getLayer(),
                 new ProcessId(new NodeId(message.getOwner()), message.getIncarnation()));
@@ -80,7 +82,7 @@ final class ProtoMappingCodec {
                         entries.forEach((target, entry) ->
                                 message.addMappingModes(
                                         toMessage(
-                                                new Command.MapWithMode(
+                                                new HostCommand.MapWithMode(
                                                         target,
                                                         volume,
                                                         entry.lun(),
@@ -95,7 +97,7 @@ final class ProtoMappingCodec {
     static MappingBook read(Proto.State message) {
         SortedMap<VolumeId, SortedMap<MappingTarget, MappingBook.Entry>> modes = new TreeMap<>();
         for (Proto.MapWithMode each : message.getMappingModesList()) {
-            Command.MapWithMode mapping = read(each);
+            HostCommand.MapWithMode mapping = read(each);
             modes.computeIfAbsent(mapping.volume(), _ -> new TreeMap<>())
                     .put(mapping.target(), new MappingBook.Entry(mapping.lun(), mapping.mode()));
         }

@@ -4,12 +4,12 @@ import static io.ashlar.metadata.wire.ProtoVolumeCodec.uuid;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorBook;
+import io.ashlar.metadata.mirrors.MirrorExtras;
+import io.ashlar.metadata.mirrors.MirrorPeer;
+import io.ashlar.metadata.mirrors.MirrorPoint;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorBook;
-import io.ashlar.metadata.state.MirrorExtras;
-import io.ashlar.metadata.state.MirrorPeer;
-import io.ashlar.metadata.state.MirrorPoint;
 import io.ashlar.metadata.wire.proto.Proto;
 import java.util.List;
 import java.util.Optional;

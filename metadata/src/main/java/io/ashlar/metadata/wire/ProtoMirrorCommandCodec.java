@@ -8,8 +8,9 @@ import static io.ashlar.metadata.wire.ProtoVolumeCodec.uuid;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.wire.proto.Proto;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -18,19 +19,19 @@ import java.util.UUID;
 final class ProtoMirrorCommandCodec {
     private ProtoMirrorCommandCodec() {}
 
-    static Proto.SetMirrorPeer.Builder encode(Command.SetMirrorPeer command) {
+    static Proto.SetMirrorPeer.Builder encode(MirrorCommand.SetMirrorPeer command) {
         var message = Proto.SetMirrorPeer.newBuilder().setPeer(toMessage(command.peer()));
         command.expected().ifPresent(expected -> message.setExpected(toMessage(expected)));
         return message;
     }
 
     static Command decode(Proto.SetMirrorPeer message) {
-        return new Command.SetMirrorPeer(
+        return new MirrorCommand.SetMirrorPeer(
                 read(message.getPeer()),
                 optional(message.hasExpected(), read(message.getExpected())));
     }
 
-    static Proto.CreateMirror.Builder encode(Command.CreateMirror command) {
+    static Proto.CreateMirror.Builder encode(MirrorCommand.CreateMirror command) {
         return Proto.CreateMirror.newBuilder()
                 .setName(command.name())
                 .setId(toMessage(command.id()))
@@ -41,7 +42,7 @@ final class ProtoMirrorCommandCodec {
     }
 
     static Command decode(Proto.CreateMirror message) {
-        return new Command.CreateMirror(
+        return new MirrorCommand.CreateMirror(
                 message.getName(),
                 uuid(message.getId()),
                 message.getPeer(),
@@ -50,7 +51,7 @@ final class ProtoMirrorCommandCodec {
                 read(message.getSettings()));
     }
 
-    static Proto.ChangeMirror.Builder encode(Command.ChangeMirror command) {
+    static Proto.ChangeMirror.Builder encode(MirrorCommand.ChangeMirror command) {
         var message =
                 Proto.ChangeMirror.newBuilder()
                         .setMirror(toMessage(command.mirror()))
@@ -128,7 +129,7 @@ final class ProtoMirrorCommandCodec {
     }
 
     static Command decode(Proto.ChangeMirror message) {
-        return new Command.ChangeMirror(
+        return new MirrorCommand.ChangeMirror(
                 uuid(message.getMirror()),
                 message.getExpectedRevision(),
                 read(message.getHeldList()),

@@ -3,9 +3,10 @@ package io.ashlar.metadata.wire;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.wire.proto.Proto;
 import java.util.List;
 
@@ -22,7 +23,7 @@ final class ProtoPortalCodec {
     }
 
     static Command read(Proto.RdmaPortals message) {
-        return new Command.SetRdmaPortals(
+        return new ClusterCommand.SetRdmaPortals(
                 new ProcessId(new NodeId(message.getNode()), message.getIncarnation()),
                 message.getPortalsList());
     }

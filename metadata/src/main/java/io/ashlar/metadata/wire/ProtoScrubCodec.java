@@ -3,7 +3,7 @@ package io.ashlar.metadata.wire;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.state.ScrubMark;
+import io.ashlar.metadata.cluster.ScrubMark;
 import io.ashlar.metadata.wire.proto.Proto;
 import java.util.List;
 import java.util.Optional;

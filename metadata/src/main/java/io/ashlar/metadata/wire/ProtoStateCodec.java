@@ -2,12 +2,12 @@ package io.ashlar.metadata.wire;
 
 import io.ashlar.common.Striping;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.state.Access;
-import io.ashlar.metadata.state.Administration;
-import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.access.Access;
+import io.ashlar.metadata.access.Administration;
+import io.ashlar.metadata.access.ApiToken;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.health.EventLog;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.EventLog;
-import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
 import java.util.List;

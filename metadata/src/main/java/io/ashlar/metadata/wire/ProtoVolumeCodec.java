@@ -6,12 +6,14 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeLayers;
-import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.metadata.state.VolumeTraits;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeLayers;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeTraits;
 import io.ashlar.metadata.wire.frozen.CommandCodec;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
@@ -28,13 +30,12 @@ import java.util.UUID;
 final class ProtoVolumeCodec {
     private ProtoVolumeCodec() {}
 
-    static Proto.CreateLabeled toMessage(Command.CreateLabeled command) {
+    static Proto.CreateLabeled toMessage(Command unlabeled, SortedMap<String, String> labels) {
         ByteBuf creation = Unpooled.buffer();
         try {
-            CommandCodec.write(creation, command.creation());
+            CommandCodec.write(creation, unlabeled);
             return Proto.CreateLabeled.newBuilder()
-                    .setCreation(ByteString.copyFrom(creation.nioBuffer()))
-                    .addAllLabels(toMessages(command.labels()))
+                    .setCreation(ByteString.copyFrom(creation.nioBuffer())).addAllLabels(toMessages(labels))
                     .build();
         } finally {
             creation.release();
@@ -47,10 +48,11 @@ final class ProtoVolumeCodec {
         if (in.isReadable()) {
             throw new WireFormatException(in.readableBytes() + " bytes after a nested command");
         }
-        return new Command.CreateLabeled(creation, labels(message.getLabelsList()));
+        SortedMap<String, String> labels = labels(message.getLabelsList());
+ return creation instanceof VolumeCommand.CreateVolume volume && volume.labels().isEmpty() ? volume.labeled(labels) : new SnapshotCommand.CreateLabeled(creation, labels);
     }
 
-    static Proto.CreateClone toMessage(Command.CreateClone command) {
+    static Proto.CreateClone toMessage(SnapshotCommand.CreateClone command) {
         return Proto.CreateClone.newBuilder()
                 .setName(command.name())
                 .setSource(command.source().value())
@@ -67,7 +69,7 @@ final class ProtoVolumeCodec {
     }
 
     static Command read(Proto.CreateClone message) {
-        return new Command.CreateClone(
+        return new SnapshotCommand.CreateClone(
                 message.getName(),
                 new VolumeId(message.getSource()),
                 message.getLayer(),
@@ -80,7 +82,7 @@ final class ProtoVolumeCodec {
                 labels(message.getLabelsList()));
     }
 
-    static Proto.LabelSnapshot toMessage(Command.LabelSnapshot command) {
+    static Proto.LabelSnapshot toMessage(SnapshotCommand.LabelSnapshot command) {
         return Proto.LabelSnapshot.newBuilder()
                 .setVolume(command.volume().value())
                 .setLayer(command.layer())
@@ -90,14 +92,14 @@ final class ProtoVolumeCodec {
     }
 
     static Command read(Proto.LabelSnapshot message) {
-        return new Command.LabelSnapshot(
+        return new SnapshotCommand.LabelSnapshot(
                 new VolumeId(message.getVolume()),
                 message.getLayer(),
                 labels(message.getLabelsList()),
                 new TreeSet<>(message.getRemovedList()));
     }
 
-    static Proto.JoinSpans toMessage(Command.JoinSpans command) {
+    static Proto.JoinSpans toMessage(VolumeCommand.JoinSpans command) {
         Proto.JoinSpans.Builder message =
                 Proto.JoinSpans.newBuilder()
                         .setVolume(command.volume().value())
@@ -125,7 +127,7 @@ final class ProtoVolumeCodec {
                             each.getEndChunk(),
                             each.getEndBlock()));
         }
-        return new Command.JoinSpans(volume, message.getPool(), message.getGroups(), vacancies);
+        return new VolumeCommand.JoinSpans(volume, message.getPool(), message.getGroups(), vacancies);
     }
 
     static List<Proto.VolumeExtras> extras(ControlState state) {

@@ -1,6 +1,6 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Outcome;
 import java.util.SortedMap;
 import java.util.UUID;
 

@@ -3,7 +3,7 @@ package io.ashlar.metadata.wire;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.wire.SessionImage.Session;
 import io.ashlar.metadata.wire.frozen.ControlStateCodec;

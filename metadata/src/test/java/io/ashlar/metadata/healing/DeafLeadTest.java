@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.Isolation;
-import io.ashlar.metadata.command.Fixture;
+import io.ashlar.metadata.machine.Fixture;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

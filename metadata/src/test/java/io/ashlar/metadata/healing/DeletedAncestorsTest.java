@@ -1,21 +1,25 @@
 package io.ashlar.metadata.healing;
 
-import static io.ashlar.metadata.command.Outcome.Reason.QUOTA;
-import static io.ashlar.metadata.command.Tenants.ANY;
-import static io.ashlar.metadata.command.Tenants.GIB;
-import static io.ashlar.metadata.command.Tenants.acme;
-import static io.ashlar.metadata.command.Tenants.job;
-import static io.ashlar.metadata.command.Tenants.volume;
+import static io.ashlar.metadata.machine.Tenants.ANY;
+import static io.ashlar.metadata.machine.Tenants.GIB;
+import static io.ashlar.metadata.machine.Tenants.acme;
+import static io.ashlar.metadata.machine.Tenants.job;
+import static io.ashlar.metadata.machine.Tenants.volume;
+import static io.ashlar.metadata.model.Outcome.Reason.QUOTA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Tenants;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.ProjectAmounts;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.machine.Tenants;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ProjectUsage;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +33,7 @@ class DeletedAncestorsTest {
 
     DeletedAncestorsTest() {
         cluster.applied(
-                new Command.SetQuotas("acme", new ProjectAmounts(100 * GIB, ANY, ANY, ANY)));
+                new ProjectCommand.SetQuotas("acme", new ProjectAmounts(100 * GIB, ANY, ANY, ANY)));
         live = tenants.created(acme(volume("v", 40 * GIB)));
     }
 
@@ -37,8 +41,8 @@ class DeletedAncestorsTest {
         VolumeId former = live;
         long layer = tenants.takeSnapshot("acme", former, "s");
         live = tenants.created(acme(Tenants.clone("v" + round, former, layer)));
-        cluster.applied(acme(new Command.DeferSnapshotDeletion(former, layer)));
-        cluster.applied(acme(new Command.DeferVolumeDeletion(former, 1, 5)));
+        cluster.applied(acme(new SnapshotCommand.DeferSnapshotDeletion(former, layer)));
+        cluster.applied(acme(new VolumeCommand.DeferVolumeDeletion(former, 1, 5)));
     }
 
     /** Runs the control loop and its flattens to their end; returns the number of flattens. */
@@ -48,15 +52,15 @@ class DeletedAncestorsTest {
                 !(due = DeletedVolumes.step(cluster.state(), LOOP, 10)).isEmpty(); ) {
             for (Command command : due) {
                 long job = cluster.applied(command);
-                if (command instanceof Command.StartJob) {
+                if (command instanceof JobCommand.StartJob) {
                     flattens++;
                     cluster.state()
                             .placementGroups()
                             .keySet()
-                            .forEach(group -> cluster.applied(new Command.FinishGroup(job, group)));
+                            .forEach(group -> cluster.applied(new JobCommand.FinishGroup(job, group)));
                     JobRecord record = cluster.state().jobs().all().get(job);
                     cluster.applied(
-                            new Command.AdvanceJob(
+                            new JobCommand.AdvanceJob(
                                     job,
                                     record.index(),
                                     JobRecord.State.DONE,

@@ -4,23 +4,26 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Command.ChangeJob.Wish;
-import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobCommand.ChangeJob.Wish;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Planner;
-import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Placement;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,17 +76,17 @@ final class HealingSchedule {
     }
 
     private void found() {
-        cluster.applied(new Command.InitializeCluster(Fixture.CLUSTER));
+        cluster.applied(new ClusterCommand.InitializeCluster(Fixture.CLUSTER));
         List<NodeRecord> nodes = new ArrayList<>();
         for (int id = 1; id <= NODES; id++) {
             nodes.add(Fixture.node(id, 1, "host" + id, 1));
         }
-        nodes.forEach(node -> cluster.applied(new Command.RegisterNode(node)));
-        cluster.applied(new Command.CreatePool("p", 2, 1, Planner.place(GROUPS, 2, nodes)));
-        cluster.applied(new Command.ChangeSettings(cluster.state().settings(), SETTINGS));
+        nodes.forEach(node -> cluster.applied(new ClusterCommand.RegisterNode(node)));
+        cluster.applied(new ClusterCommand.CreatePool("p", 2, 1, Planner.place(GROUPS, 2, nodes)));
+        cluster.applied(new JobCommand.ChangeSettings(cluster.state().settings(), SETTINGS));
         for (int i = 1; i <= 3; i++) {
             cluster.applied(
-                    new Command.CreateVolume(
+                    new VolumeCommand.CreateVolume(
                             "v" + i, "p", 1 << 30, 4 << 20, 512, 0, Fixture.process(i, 1), -1));
         }
     }
@@ -124,7 +127,7 @@ final class HealingSchedule {
         switch (random.nextInt(5)) {
             case 0, 1 -> begin(new JobKind.Drain(node));
             case 2 -> {
-                cluster.apply(new Command.SetAdminState(node, AdminState.ACTIVE, Fixture.STAMP));
+                cluster.apply(new ClusterCommand.SetAdminState(node, AdminState.ACTIVE, Fixture.STAMP));
             }
             case 3 -> begin(new JobKind.Scrub(Optional.empty(), random.nextBoolean()));
             default -> {
@@ -136,7 +139,7 @@ final class HealingSchedule {
     }
 
     private boolean begin(JobKind kind) {
-        return cluster.apply(new Command.StartJob(kind, Fixture.STAMP)) instanceof Outcome.Applied;
+        return cluster.apply(new JobCommand.StartJob(kind, Fixture.STAMP)) instanceof Outcome.Applied;
     }
 
     private void wish() {
@@ -146,7 +149,7 @@ final class HealingSchedule {
         }
         JobRecord job = open.get(random.nextInt(open.size()));
         Wish wish = Wish.values()[random.nextInt(Wish.values().length)];
-        cluster.applied(new Command.ChangeJob(job.id(), wish, Fixture.STAMP));
+        cluster.applied(new JobCommand.ChangeJob(job.id(), wish, Fixture.STAMP));
         if (wish != Wish.CANCEL) {
             return;
         }
@@ -166,7 +169,7 @@ final class HealingSchedule {
                 .forEach(job -> {
                     for (PgConfig group : cluster.state().placementGroups().values()) {
                         if (hears(group.primary()) && random.nextBoolean()) {
-                            cluster.applied(new Command.FinishGroup(job.id(), group.id()));
+                            cluster.applied(new JobCommand.FinishGroup(job.id(), group.id()));
                         }
                     }
                 });
@@ -180,7 +183,7 @@ final class HealingSchedule {
         targets.add(anyNode());
         if (targets.size() == 2) {
             cluster.apply( // refused if the other node takes nothing new
-                    new Command.RetargetGroup(
+                    new ClusterCommand.RetargetGroup(
                             group.id(),
                             group.placement(),
                             new Placement(targets.first(), targets)));
@@ -227,7 +230,7 @@ final class HealingSchedule {
 
     private void change(PgConfig group, NodeId proposer, Change change) {
         cluster.applied(
-                new Command.ReconfigureGroup(
+                new ClusterCommand.ReconfigureGroup(
                         group.id(), group.epoch(), new ProcessId(proposer, 1), change));
     }
 
@@ -263,7 +266,7 @@ final class HealingSchedule {
     private void move(ControlState state, VolumeId volume, NodeId to) {
         if (random.nextInt(4) == 0) {
             long accessEpoch = state.volumes().get(volume).accessEpoch();
-            cluster.applied(new Command.TakeOwnership(volume, accessEpoch, new ProcessId(to, 1)));
+            cluster.applied(new VolumeCommand.TakeOwnership(volume, accessEpoch, new ProcessId(to, 1)));
         }
     }
 
@@ -288,13 +291,13 @@ final class HealingSchedule {
 
     private void judge(ControlState state, Command command) {
         switch (command) {
-            case Command.StartJob(JobKind.Rebuild(var process), _) -> judgeRebuild(process.node());
-            case Command.StartJob(JobKind.Rebalance(long layout), _) -> {
+            case JobCommand.StartJob(JobKind.Rebuild(var process), _) -> judgeRebuild(process.node());
+            case JobCommand.StartJob(JobKind.Rebalance(long layout), _) -> {
                 if (layoutsNotWanted.contains(layout)) {
                     throw new Violation("a cancelled rebalance begins again by itself");
                 }
             }
-            case Command.AdvanceJob advance -> {
+            case JobCommand.AdvanceJob advance -> {
                 JobRecord job = state.jobs().all().get(advance.job());
                 if (!job.isRunning()) {
                     throw new Violation("gets on while it is " + job.state() + ": " + job);
@@ -337,7 +340,7 @@ final class HealingSchedule {
         }
     }
 
-    private void judge(ControlState state, Command.RetargetGroup retarget) {
+    private void judge(ControlState state, ClusterCommand.RetargetGroup retarget) {
         PgConfig group = state.placementGroups().get(retarget.pg());
         TreeSet<NodeId> given = new TreeSet<>(group.targets());
         given.removeAll(retarget.wanted().targets());

@@ -1,22 +1,25 @@
 package io.ashlar.metadata.healing;
 
-import static io.ashlar.metadata.command.Command.ChangeJob.Wish.PAUSE;
-import static io.ashlar.metadata.command.Tenants.GIB;
-import static io.ashlar.metadata.command.Tenants.acme;
-import static io.ashlar.metadata.command.Tenants.flatten;
-import static io.ashlar.metadata.command.Tenants.job;
-import static io.ashlar.metadata.command.Tenants.volume;
+import static io.ashlar.metadata.jobs.JobCommand.ChangeJob.Wish.PAUSE;
+import static io.ashlar.metadata.machine.Tenants.GIB;
+import static io.ashlar.metadata.machine.Tenants.acme;
+import static io.ashlar.metadata.machine.Tenants.flatten;
+import static io.ashlar.metadata.machine.Tenants.job;
+import static io.ashlar.metadata.machine.Tenants.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Tenants;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.jobs.JobBoard;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.machine.Tenants;
 import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobBoard;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -35,10 +38,10 @@ class OrphanedJobsTest {
                 tenants.created(
                         Tenants.of(
                                 project,
-                                new Command.CloneVolume("c", source, layer, Tenants.OWNER, -1)));
+                                new SnapshotCommand.CloneVolume("c", source, layer, Tenants.OWNER, -1)));
         long job = tenants.cluster.applied(Tenants.of(project, flatten(clone)));
         tenants.cluster.applied(Tenants.of(project, job(job, PAUSE)));
-        tenants.cluster.applied(Tenants.of(project, new Command.DeleteVolume(clone, 1)));
+        tenants.cluster.applied(Tenants.of(project, new VolumeCommand.DeleteVolume(clone, 1)));
         return job;
     }
 
@@ -88,7 +91,7 @@ class OrphanedJobsTest {
         Tenants tenants = withOrphans(2, 3);
         new PlacementController(HealingRules.ALL, _ -> false)
                 .step(tenants.state(), _ -> true, Links.INTACT, 0, Fixture.STAMP).jobs().stream()
-                        .filter(Command.ChangeJob.class::isInstance)
+                        .filter(JobCommand.ChangeJob.class::isInstance)
                         .forEach(tenants.cluster::applied);
         assertThat(tenants.state().jobs().open()).isEmpty();
     }
@@ -98,7 +101,7 @@ class OrphanedJobsTest {
     void everyKindOfJobEndsWithItsVolume(String how) {
         var tenants = new Tenants(3);
         Fixture cluster = tenants.cluster;
-        cluster.applied(new Command.CreatePool("q", 3, 2, List.of(cluster.group().placement())));
+        cluster.applied(new ClusterCommand.CreatePool("q", 3, 2, List.of(cluster.group().placement())));
         VolumeId moved = tenants.created(acme(volume("moved", GIB)));
         VolumeId clone =
                 tenants.created(
@@ -108,22 +111,22 @@ class OrphanedJobsTest {
                         JobKind.MovePool.to(moved, 2, 0),
                         new JobKind.Flatten(clone, 2),
                         new JobKind.Scrub(Optional.of(clone), false))) {
-            cluster.applied(job(cluster.applied(new Command.StartJob(kind, Fixture.STAMP)), PAUSE));
+            cluster.applied(job(cluster.applied(new JobCommand.StartJob(kind, Fixture.STAMP)), PAUSE));
         }
         for (VolumeId id : List.of(moved, clone)) {
             cluster.applied(
                     acme(
                             switch (how) {
-                                case "delete" -> new Command.DeleteVolume(id, 1);
-                                case "trash" -> new Command.TrashVolume(id, 1, 5);
-                                default -> new Command.DeferVolumeDeletion(id, 1, 5);
+                                case "delete" -> new VolumeCommand.DeleteVolume(id, 1);
+                                case "trash" -> new VolumeCommand.TrashVolume(id, 1, 5);
+                                default -> new VolumeCommand.DeferVolumeDeletion(id, 1, 5);
                             }));
         }
         if (how.equals("trash")) {
             assertThat(cluster.state().jobs().open().map(JobRecord::kind))
                     .singleElement()
                     .isInstanceOf(JobKind.Scrub.class);
-            cluster.applied(acme(new Command.PurgeVolume(clone, 5)));
+            cluster.applied(acme(new VolumeCommand.PurgeVolume(clone, 5)));
         }
         assertThat(cluster.state().jobs().all().values())
                 .hasSize(3)

@@ -8,22 +8,25 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.CopyPointKey;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
-import io.ashlar.metadata.command.Fixture;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Planner;
-import io.ashlar.metadata.state.ClusterSettings;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.CopyPointRecord;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.VolumeLayers;
+import io.ashlar.metadata.volumes.CopyPointRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeLayers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,15 +57,15 @@ class PlacementControllerTest {
     private int replicasMoved;
 
     private void found(int nodes, int replicas) {
-        cluster.applied(new Command.InitializeCluster(Fixture.CLUSTER));
+        cluster.applied(new ClusterCommand.InitializeCluster(Fixture.CLUSTER));
         List<NodeRecord> records = new ArrayList<>();
         for (int id = 1; id <= nodes; id++) {
             records.add(Fixture.node(id, 1, "host" + id, 1));
         }
-        records.forEach(node -> cluster.applied(new Command.RegisterNode(node)));
+        records.forEach(node -> cluster.applied(new ClusterCommand.RegisterNode(node)));
         cluster.applied(
-                new Command.CreatePool("p", replicas, 1, Planner.place(64, replicas, records)));
-        cluster.applied(new Command.ChangeSettings(cluster.state().settings(), SETTINGS));
+                new ClusterCommand.CreatePool("p", replicas, 1, Planner.place(64, replicas, records)));
+        cluster.applied(new JobCommand.ChangeSettings(cluster.state().settings(), SETTINGS));
     }
 
     private PlacementController.Plan step() {
@@ -80,7 +83,7 @@ class PlacementControllerTest {
         VolumeId volume =
                 new VolumeId(
                         cluster.applied(
-                                new Command.CreateVolume(
+                                new VolumeCommand.CreateVolume(
                                         "v",
                                         "p",
                                         1 << 30,
@@ -91,7 +94,7 @@ class PlacementControllerTest {
                                         -1)));
         Secret key = Secret.of("k".repeat(CopyPointRecord.KEY_BYTES));
         long layer =
-                cluster.applied(new Command.TakeCopyPoint(volume, 1, new CopyPointKey.Clear(key)));
+                cluster.applied(new SnapshotCommand.TakeCopyPoint(volume, 1, new CopyPointKey.Clear(key)));
         long kept = CopyPointRecord.KEPT.toSeconds();
         step();
         steward.restart(); // another leader counts anew
@@ -116,7 +119,7 @@ class PlacementControllerTest {
         VolumeId volume =
                 new VolumeId(
                         cluster.applied(
-                                new Command.CreateVolume(
+                                new VolumeCommand.CreateVolume(
                                         "old",
                                         "p",
                                         1 << 30,
@@ -126,7 +129,7 @@ class PlacementControllerTest {
                                         Fixture.process(1, 1),
                                         -1)));
         // By the clock of a node that is years behind.
-        cluster.applied(new Command.TrashVolume(volume, 1, 5_000));
+        cluster.applied(new VolumeCommand.TrashVolume(volume, 1, 5_000));
         return volume;
     }
 
@@ -177,7 +180,7 @@ class PlacementControllerTest {
         found(3, 3);
         VolumeId volume = trashed();
         ClusterSettings settings = cluster.state().settings();
-        cluster.applied(new Command.ChangeSettings(settings, settings.withTrash(Duration.ZERO)));
+        cluster.applied(new JobCommand.ChangeSettings(settings, settings.withTrash(Duration.ZERO)));
         step();
         pass(Duration.ofDays(6));
         assertThat(isThere(volume)).isTrue();
@@ -192,8 +195,8 @@ class PlacementControllerTest {
         long before = cluster.state().index();
         pass(Duration.ofHours(1));
         assertThat(cluster.state().index() - before).isEqualTo(6);
-        cluster.applied(new Command.RestoreVolume(volume, "old"));
-        cluster.applied(new Command.TrashVolume(volume, 1, 5_000));
+        cluster.applied(new VolumeCommand.RestoreVolume(volume, "old"));
+        cluster.applied(new VolumeCommand.TrashVolume(volume, 1, 5_000));
         step();
         pass(cluster.state().settings().trash().minusMinutes(5));
         assertThat(isThere(volume)).isTrue();
@@ -247,7 +250,7 @@ class PlacementControllerTest {
 
     private void change(PgConfig group, Change change) {
         cluster.applied(
-                new Command.ReconfigureGroup(
+                new ClusterCommand.ReconfigureGroup(
                         group.id(), group.epoch(), new ProcessId(group.primary(), 1), change));
     }
 
@@ -279,7 +282,7 @@ class PlacementControllerTest {
         // Data moves once, no more of it than the new node's share, and not all at the same time.
         found(3, 3);
         assertThat(step().retargets()).isEmpty();
-        cluster.applied(new Command.RegisterNode(Fixture.node(4, 1, "host4", 1)));
+        cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(4, 1, "host4", 1)));
         settle();
         assertThat(count(false).values()).containsOnly(48);
         assertThat(count(true).values()).containsOnly(16);
@@ -289,8 +292,8 @@ class PlacementControllerTest {
     @Test
     void byDefaultANodeReceivesTwoGroupsForEachOfItsDisks() {
         found(6, 3);
-        cluster.applied(new Command.ChangeSettings(SETTINGS, ClusterSettings.DEFAULT));
-        cluster.applied(new Command.RegisterNode(Fixture.node(7, 1, "host7", 12)));
+        cluster.applied(new JobCommand.ChangeSettings(SETTINGS, ClusterSettings.DEFAULT));
+        cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(7, 1, "host7", 12)));
         step(); // starts the rebalance
         step().retargets().forEach(cluster::applied);
         assertThat(busiest(cluster.state())).isEqualTo(24);
@@ -300,12 +303,12 @@ class PlacementControllerTest {
     void aDrainedNodeEndsEmptyAndComesBackByUncordon() {
         found(4, 3);
         cluster.applied(
-                new Command.SetAdminState(new NodeId(2), AdminState.DRAINING, Fixture.STAMP));
+                new ClusterCommand.SetAdminState(new NodeId(2), AdminState.DRAINING, Fixture.STAMP));
         settle();
         assertThat(count(false)).doesNotContainKey(new NodeId(2));
         assertThat(count(false).values()).containsOnly(64);
         assertThat(replicasMoved).isEqualTo(48);
-        cluster.applied(new Command.RemoveNode(new NodeId(2)));
+        cluster.applied(new ClusterCommand.RemoveNode(new NodeId(2)));
     }
 
     @Test
@@ -318,7 +321,7 @@ class PlacementControllerTest {
         nowNanos += 2 * SECOND;
         step(); // the rebuild begins as a job
         assertThat(step().retargets()).isNotEmpty();
-        cluster.applied(new Command.ChangeJob(only().id(), Command.ChangeJob.Wish.CANCEL, LOOP));
+        cluster.applied(new JobCommand.ChangeJob(only().id(), JobCommand.ChangeJob.Wish.CANCEL, LOOP));
         steward.restart();
         assertThat(step().retargets()).isEmpty(); // another leader counts from its own start
     }
@@ -334,7 +337,7 @@ class PlacementControllerTest {
         step();
         step();
         assertThat(only().note()).contains("wants 3 replicas");
-        for (Command.RetargetGroup retarget : step().retargets()) {
+        for (ClusterCommand.RetargetGroup retarget : step().retargets()) {
             assertThat(retarget.wanted().targets()).isEqualTo(Fixture.nodes(1, 2, 3));
         }
     }
@@ -344,11 +347,11 @@ class PlacementControllerTest {
         found(3, 3);
         for (int i = 0; i < 3; i++) {
             cluster.applied(
-                    new Command.CreateVolume(
+                    new VolumeCommand.CreateVolume(
                             "v" + i, "p", 1 << 30, 4 << 20, 512, 0, Fixture.process(1, 1), -1));
         }
         cluster.applied(
-                new Command.SetAdminState(new NodeId(1), AdminState.DRAINING, Fixture.STAMP));
+                new ClusterCommand.SetAdminState(new NodeId(1), AdminState.DRAINING, Fixture.STAMP));
         assertThat(step().volumes().values())
                 .containsExactly(new NodeId(2), new NodeId(3), new NodeId(2));
     }
@@ -362,8 +365,8 @@ class PlacementControllerTest {
         return cluster.state().jobs().all().lastEntry().getValue();
     }
 
-    private void wish(JobRecord job, Command.ChangeJob.Wish wish) {
-        cluster.applied(new Command.ChangeJob(job.id(), wish, Fixture.STAMP));
+    private void wish(JobRecord job, JobCommand.ChangeJob.Wish wish) {
+        cluster.applied(new JobCommand.ChangeJob(job.id(), wish, Fixture.STAMP));
     }
 
     @Test
@@ -371,7 +374,7 @@ class PlacementControllerTest {
         // Protects operators from a drain of which nobody knows whether it gets on.
         found(4, 3);
         NodeId drained = new NodeId(2);
-        cluster.applied(new Command.StartJob(new JobKind.Drain(drained), Fixture.STAMP));
+        cluster.applied(new JobCommand.StartJob(new JobKind.Drain(drained), Fixture.STAMP));
         step();
         assertThat(only().total()).isEqualTo(48);
         assertThat(only().done()).isZero();
@@ -393,12 +396,12 @@ class PlacementControllerTest {
     void aPausedDrainChangesNoTargetsAndACancelledOneGivesThemBack() {
         found(4, 3);
         NodeId drained = new NodeId(2);
-        cluster.applied(new Command.StartJob(new JobKind.Drain(drained), Fixture.STAMP));
+        cluster.applied(new JobCommand.StartJob(new JobKind.Drain(drained), Fixture.STAMP));
         step().retargets().forEach(cluster::applied);
-        wish(only(), Command.ChangeJob.Wish.PAUSE);
+        wish(only(), JobCommand.ChangeJob.Wish.PAUSE);
         for (int i = 0; i < 20; i++) {
             reconfigureOnce(); // copies under way end
-            for (Command.RetargetGroup retarget : step().retargets()) {
+            for (ClusterCommand.RetargetGroup retarget : step().retargets()) {
                 assertThat(retarget.wanted().targets()).isEqualTo(retarget.expected().targets());
                 assertThat(retarget.wanted().primary()).isNotEqualTo(drained);
                 cluster.applied(retarget);
@@ -406,9 +409,9 @@ class PlacementControllerTest {
         }
         assertThat(step().retargets()).isEmpty();
         assertThat(count(false).get(drained)).isBetween(1, 47);
-        wish(only(), Command.ChangeJob.Wish.RESUME);
+        wish(only(), JobCommand.ChangeJob.Wish.RESUME);
         assertThat(step().retargets()).isNotEmpty();
-        wish(only(), Command.ChangeJob.Wish.CANCEL);
+        wish(only(), JobCommand.ChangeJob.Wish.CANCEL);
         settle();
         assertThat(count(false).values()).containsOnly(48);
         assertThat(last().kind()).isInstanceOf(JobKind.Rebalance.class);
@@ -419,16 +422,16 @@ class PlacementControllerTest {
     void missingReplicasAreAddedToAnUnevenPoolWithoutARebalance() {
         found(3, 2);
         cluster.applied(
-                new Command.ChangeSettings(
+                new JobCommand.ChangeSettings(
                         SETTINGS,
                         new ClusterSettings(
                                 Duration.ofSeconds(600), MOVES_MAX, false, 1 << 20, 1 << 30)));
         for (int id = 4; id <= 12; id++) {
-            cluster.applied(new Command.RegisterNode(Fixture.node(id, 1, "host" + id, 1)));
+            cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(id, 1, "host" + id, 1)));
         }
         Map<PgId, PgConfig> before = cluster.state().placementGroups();
 
-        cluster.applied(new Command.SetReplicas(cluster.state().pools().firstKey(), 3, 1));
+        cluster.applied(new ClusterCommand.SetReplicas(cluster.state().pools().firstKey(), 3, 1));
         settle();
 
         assertThat(cluster.state().placementGroups().values())
@@ -442,7 +445,7 @@ class PlacementControllerTest {
     void aDrainIsNotDoneWhileTheNodeVotes() {
         found(4, 3);
         voters.add(new NodeId(2));
-        cluster.applied(new Command.StartJob(new JobKind.Drain(new NodeId(2)), Fixture.STAMP));
+        cluster.applied(new JobCommand.StartJob(new JobKind.Drain(new NodeId(2)), Fixture.STAMP));
         settle();
         assertThat(count(false)).doesNotContainKey(new NodeId(2));
         assertThat(only().state()).isEqualTo(JobRecord.State.RUNNING);
@@ -455,7 +458,7 @@ class PlacementControllerTest {
     @Test
     void aDrainWithNowhereToGoSaysSo() {
         found(3, 3);
-        cluster.applied(new Command.StartJob(new JobKind.Drain(new NodeId(2)), Fixture.STAMP));
+        cluster.applied(new JobCommand.StartJob(new JobKind.Drain(new NodeId(2)), Fixture.STAMP));
         step();
         assertThat(only().state()).isEqualTo(JobRecord.State.RUNNING);
         assertThat(only().note()).contains("wants 3 replicas").contains("add a node");
@@ -464,17 +467,17 @@ class PlacementControllerTest {
     @Test
     void evennessIsAJobThatCanBePausedAndCancelled() {
         found(3, 3);
-        cluster.applied(new Command.RegisterNode(Fixture.node(4, 1, "host4", 1)));
+        cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(4, 1, "host4", 1)));
         assertThat(step().retargets()).isEmpty();
         assertThat(step().retargets()).isNotEmpty();
         assertThat(only().total()).isEqualTo(48);
-        wish(only(), Command.ChangeJob.Wish.PAUSE);
+        wish(only(), JobCommand.ChangeJob.Wish.PAUSE);
         assertThat(step().retargets()).isEmpty();
-        wish(only(), Command.ChangeJob.Wish.CANCEL);
+        wish(only(), JobCommand.ChangeJob.Wish.CANCEL);
         for (int i = 0; i < 10; i++) {
             assertThat(step().retargets()).isEmpty(); // not again while nodes are the same
         }
-        cluster.applied(new Command.StartJob(new JobKind.Rebalance(0), Fixture.STAMP));
+        cluster.applied(new JobCommand.StartJob(new JobKind.Rebalance(0), Fixture.STAMP));
         settle();
         assertThat(last().state()).isEqualTo(JobRecord.State.DONE);
         assertThat(count(false).values()).containsOnly(48);
@@ -484,10 +487,10 @@ class PlacementControllerTest {
     void withoutAutomaticRebalanceANewNodeStaysEmptyUntilAsked() {
         found(3, 3);
         cluster.applied(
-                new Command.ChangeSettings(
+                new JobCommand.ChangeSettings(
                         SETTINGS,
                         new ClusterSettings(SETTINGS.away(), MOVES_MAX, false, 1 << 20, 1 << 30)));
-        cluster.applied(new Command.RegisterNode(Fixture.node(4, 1, "host4", 1)));
+        cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(4, 1, "host4", 1)));
         settle();
         assertThat(cluster.state().jobs().all()).isEmpty();
         assertThat(count(false)).doesNotContainKey(new NodeId(4));
@@ -500,7 +503,7 @@ class PlacementControllerTest {
         silent.add(lost);
         step();
         cluster.applied(
-                new Command.StartJob(new JobKind.Rebuild(Fixture.process(3, 1)), Fixture.STAMP));
+                new JobCommand.StartJob(new JobKind.Rebuild(Fixture.process(3, 1)), Fixture.STAMP));
         step().retargets().forEach(cluster::applied);
         assertThat(only().total()).isEqualTo(32);
         silent.clear();
@@ -522,7 +525,7 @@ class PlacementControllerTest {
         found(4, 2);
         step();
         cluster.applied(
-                new Command.StartJob(new JobKind.Rebuild(Fixture.process(3, 1)), Fixture.STAMP));
+                new JobCommand.StartJob(new JobKind.Rebuild(Fixture.process(3, 1)), Fixture.STAMP));
         steps(4);
         assertThat(only().isRunning()).isTrue();
         silent.add(new NodeId(3));
@@ -538,7 +541,7 @@ class PlacementControllerTest {
         silent.add(lost);
         step();
         cluster.applied(
-                new Command.StartJob(new JobKind.Rebuild(Fixture.process(3, 1)), Fixture.STAMP));
+                new JobCommand.StartJob(new JobKind.Rebuild(Fixture.process(3, 1)), Fixture.STAMP));
         silent.clear();
         steps(SOON);
         assertThat(count(false)).containsKey(lost);
@@ -556,7 +559,7 @@ class PlacementControllerTest {
         silent.add(new NodeId(3));
         step();
         cluster.applied(
-                new Command.StartJob(new JobKind.Rebuild(Fixture.process(3, 1)), Fixture.STAMP));
+                new JobCommand.StartJob(new JobKind.Rebuild(Fixture.process(3, 1)), Fixture.STAMP));
         for (PgConfig group : List.copyOf(cluster.state().placementGroups().values())) {
             loseIts(group, new NodeId(3));
         }
@@ -575,7 +578,7 @@ class PlacementControllerTest {
                             .findFirst()
                             .orElseThrow();
             cluster.applied(
-                    new Command.ReconfigureGroup(
+                    new ClusterCommand.ReconfigureGroup(
                             group.id(),
                             group.epoch(),
                             new ProcessId(backup, 1),

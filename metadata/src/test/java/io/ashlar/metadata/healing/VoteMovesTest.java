@@ -3,12 +3,13 @@ package io.ashlar.metadata.healing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.planning.Planner;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,9 +27,9 @@ class VoteMovesTest {
     private NodeId leader = new NodeId(1);
 
     private void found(int nodes, int voting) {
-        cluster.applied(new Command.InitializeCluster(Fixture.CLUSTER));
+        cluster.applied(new ClusterCommand.InitializeCluster(Fixture.CLUSTER));
         for (int id = 1; id <= nodes; id++) {
-            cluster.applied(new Command.RegisterNode(Fixture.node(id, 1, "rack" + id, 1)));
+            cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(id, 1, "rack" + id, 1)));
         }
         voters =
                 IntStream.rangeClosed(1, voting)
@@ -38,12 +39,12 @@ class VoteMovesTest {
 
     private void fillAllNodes() {
         var nodes = cluster.state().nodes().values();
-        cluster.applied(new Command.CreatePool("p", 2, 1, Planner.place(16, 2, nodes)));
+        cluster.applied(new ClusterCommand.CreatePool("p", 2, 1, Planner.place(16, 2, nodes)));
     }
 
     private void set(AdminState state, int... nodes) {
         for (int node : nodes) {
-            cluster.applied(new Command.SetAdminState(new NodeId(node), state, Fixture.STAMP));
+            cluster.applied(new ClusterCommand.SetAdminState(new NodeId(node), state, Fixture.STAMP));
         }
     }
 
@@ -100,7 +101,7 @@ class VoteMovesTest {
     void theOnlyVoterOfTwoNodesPassesItsVoteOn() {
         found(2, 1);
         fillAllNodes();
-        cluster.applied(new Command.ReplaceNode(new NodeId(1), new NodeId(2), Fixture.STAMP));
+        cluster.applied(new ClusterCommand.ReplaceNode(new NodeId(1), new NodeId(2), Fixture.STAMP));
         settle();
         assertThat(history).containsExactly(List.of(1, 2), List.of(2));
     }
@@ -110,7 +111,7 @@ class VoteMovesTest {
         found(4, 3);
         fillAllNodes();
         set(AdminState.DRAINING, 2);
-        cluster.applied(new Command.ReplaceNode(new NodeId(3), new NodeId(4), Fixture.STAMP));
+        cluster.applied(new ClusterCommand.ReplaceNode(new NodeId(3), new NodeId(4), Fixture.STAMP));
         assertThat(settle()).containsExactly(1, 2, 4);
     }
 
@@ -121,7 +122,7 @@ class VoteMovesTest {
         silent.add(new NodeId(3));
         assertThat(settle()).containsExactly(1, 2, 3);
         cluster.applied(
-                new Command.StartJob(new JobKind.Rebuild(Fixture.process(3, 1)), Fixture.STAMP));
+                new JobCommand.StartJob(new JobKind.Rebuild(Fixture.process(3, 1)), Fixture.STAMP));
         assertThat(settle()).containsExactly(1, 2, 4);
     }
 
@@ -163,23 +164,23 @@ class VoteMovesTest {
     @Test
     void theVotersFollowTheNumberThatIsSet() {
         found(7, 3);
-        cluster.applied(new Command.SetVoters(7));
+        cluster.applied(new ClusterCommand.SetVoters(7));
         assertThat(settle()).hasSize(7);
         silent.add(new NodeId(2));
-        cluster.applied(new Command.SetVoters(3));
+        cluster.applied(new ClusterCommand.SetVoters(3));
         assertThat(settle()).containsExactly(1, 3, 4);
-        cluster.applied(new Command.SetVoters(1));
+        cluster.applied(new ClusterCommand.SetVoters(1));
         assertThat(settle()).containsExactly(1);
         set(AdminState.DRAINING, 1);
         assertThat(settle()).containsExactly(3);
-        cluster.applied(new Command.SetVoters(0));
+        cluster.applied(new ClusterCommand.SetVoters(0));
         assertThat(settle()).containsExactly(3, 4, 5);
     }
 
     @Test
     void theNumberThatIsSetOutlastsADrain() {
         found(5, 5);
-        cluster.applied(new Command.SetVoters(5));
+        cluster.applied(new ClusterCommand.SetVoters(5));
         set(AdminState.DRAINING, 4, 5);
         assertThat(settle()).containsExactly(1, 2, 3);
         set(AdminState.ACTIVE, 4);

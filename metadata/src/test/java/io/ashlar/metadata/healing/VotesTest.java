@@ -3,11 +3,11 @@ package io.ashlar.metadata.healing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -20,9 +20,9 @@ class VotesTest {
 
     private static ControlState cluster(String... domains) {
         Fixture cluster = new Fixture();
-        cluster.applied(new Command.InitializeCluster(Fixture.CLUSTER));
+        cluster.applied(new ClusterCommand.InitializeCluster(Fixture.CLUSTER));
         for (int id = 1; id <= domains.length; id++) {
-            cluster.applied(new Command.RegisterNode(Fixture.node(id, 1, domains[id - 1], 1)));
+            cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(id, 1, domains[id - 1], 1)));
         }
         return cluster.state();
     }
@@ -107,11 +107,11 @@ class VotesTest {
     @Test
     void theVoteOfANodeThatIsReplacedGoesToItsHeirOnceTheLeadIsAnothers() {
         Fixture cluster = new Fixture();
-        cluster.applied(new Command.InitializeCluster(Fixture.CLUSTER));
+        cluster.applied(new ClusterCommand.InitializeCluster(Fixture.CLUSTER));
         for (int id = 1; id <= 5; id++) {
-            cluster.applied(new Command.RegisterNode(Fixture.node(id, 1, "rack" + id, 1)));
+            cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(id, 1, "rack" + id, 1)));
         }
-        cluster.applied(new Command.ReplaceNode(new NodeId(1), new NodeId(5), Fixture.STAMP));
+        cluster.applied(new ClusterCommand.ReplaceNode(new NodeId(1), new NodeId(5), Fixture.STAMP));
         assertThat(next(cluster.state(), voters(1, 2, 3), nobody()))
                 .isEqualTo(new Votes.Step.HandOver(new NodeId(2)));
         assertThat(Votes.next(cluster.state(), voters(1, 2, 3), new NodeId(2), nobody()))
@@ -121,12 +121,12 @@ class VotesTest {
     @Test
     void aCordonedNodeIsGivenNoVote() {
         Fixture cluster = new Fixture();
-        cluster.applied(new Command.InitializeCluster(Fixture.CLUSTER));
+        cluster.applied(new ClusterCommand.InitializeCluster(Fixture.CLUSTER));
         for (int id = 1; id <= 4; id++) {
-            cluster.applied(new Command.RegisterNode(Fixture.node(id, 1, "rack" + id, 1)));
+            cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(id, 1, "rack" + id, 1)));
         }
         cluster.applied(
-                new Command.SetAdminState(new NodeId(4), AdminState.CORDONED, Fixture.STAMP));
+                new ClusterCommand.SetAdminState(new NodeId(4), AdminState.CORDONED, Fixture.STAMP));
         Downtime.Absent away = absent(Fixture.nodes(3), Fixture.nodes(3));
         assertThat(next(cluster.state(), voters(1, 2, 3), away)).isEqualTo(new Votes.Step.Keep());
     }

@@ -4,16 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.RandomSource;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Placement;
-import io.ashlar.metadata.state.Pool;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -138,7 +139,7 @@ class PlannerPropertyTest {
                     ControlStateMachine.apply(
                                     state,
                                     100,
-                                    new Command.RegisterNode(
+                                    new ClusterCommand.RegisterNode(
                                             Fixture.node(added, 1, "new" + added, 1)))
                             .state();
             var changes = Planner.retarget(more, pool, Set.of(), Set.of(), Links.INTACT);
@@ -184,15 +185,15 @@ class PlannerPropertyTest {
             RandomSource random = RandomSource.seeded(seed);
             int domains = 3 + random.nextInt(5);
             Fixture cluster = new Fixture();
-            cluster.applied(new Command.InitializeCluster(Fixture.CLUSTER));
+            cluster.applied(new ClusterCommand.InitializeCluster(Fixture.CLUSTER));
             List<NodeRecord> nodes = new ArrayList<>();
             for (int id = 1; id <= domains + random.nextInt(6); id++) {
                 String domain = "rack" + (id <= domains ? id : random.nextInt(domains) + 1);
                 nodes.add(Fixture.node(id, 1, domain, 1 + random.nextInt(3)));
             }
-            nodes.forEach(node -> cluster.applied(new Command.RegisterNode(node)));
+            nodes.forEach(node -> cluster.applied(new ClusterCommand.RegisterNode(node)));
             int pgCount = 16 << random.nextInt(5);
-            cluster.applied(new Command.CreatePool("p", 3, 2, Planner.place(pgCount, 3, nodes)));
+            cluster.applied(new ClusterCommand.CreatePool("p", 3, 2, Planner.place(pgCount, 3, nodes)));
             TreeSet<NodeId> leaving = new TreeSet<>();
             change(cluster, random, nodes.size(), domains, leaving);
             ControlState state = cluster.state();
@@ -254,7 +255,7 @@ class PlannerPropertyTest {
         switch (random.nextInt(4)) {
             case 0 ->
                     cluster.applied(
-                            new Command.RegisterNode(
+                            new ClusterCommand.RegisterNode(
                                     Fixture.node(
                                             count + 1,
                                             1,
@@ -275,11 +276,11 @@ class PlannerPropertyTest {
             case 2 -> {
                 int weight = 512 * (1 + random.nextInt(8));
                 cluster.applied(
-                        new Command.SetNode(some, OptionalInt.of(weight), Optional.empty()));
+                        new ClusterCommand.SetNode(some, OptionalInt.of(weight), Optional.empty()));
             }
             default ->
                     cluster.applied(
-                            new Command.SetNode(
+                            new ClusterCommand.SetNode(
                                     some, OptionalInt.empty(), Optional.of("rack-of-its-own")));
         }
     }
@@ -296,8 +297,8 @@ class PlannerPropertyTest {
         ControlState state = stateWith(four, 64);
         for (Command command :
                 List.of(
-                        new Command.RegisterNode(Fixture.node(5, 1, "new", 1)),
-                        new Command.ReplaceNode(new NodeId(2), new NodeId(5), Fixture.STAMP))) {
+                        new ClusterCommand.RegisterNode(Fixture.node(5, 1, "new", 1)),
+                        new ClusterCommand.ReplaceNode(new NodeId(2), new NodeId(5), Fixture.STAMP))) {
             var result = ControlStateMachine.apply(state, 100, command);
             assertThat(result.outcome()).isInstanceOf(Outcome.Applied.class);
             state = result.state();
@@ -321,7 +322,7 @@ class PlannerPropertyTest {
         ControlState state = stateWith(nodes(3, 3), 64);
         String taken = domainOf(state, new NodeId(1));
         Command relabel =
-                new Command.SetNode(new NodeId(2), OptionalInt.empty(), Optional.of(taken));
+                new ClusterCommand.SetNode(new NodeId(2), OptionalInt.empty(), Optional.of(taken));
         ControlState shared = ControlStateMachine.apply(state, 100, relabel).state();
         Planner.retarget(shared, shared.pools().get(1), Set.of(), Set.of(), Links.INTACT)
                 .forEach((pg, placement) -> {
@@ -331,7 +332,7 @@ class PlannerPropertyTest {
                                     ControlStateMachine.apply(
                                                     shared,
                                                     101,
-                                                    new Command.RetargetGroup(
+                                                    new ClusterCommand.RetargetGroup(
                                                             pg, group.placement(), placement))
                                             .outcome())
                             .isInstanceOf(Outcome.Applied.class);
@@ -359,7 +360,7 @@ class PlannerPropertyTest {
         ControlState state = stateWith(nodes(3, 3), 64);
         ControlState more =
                 ControlStateMachine.apply(
-                                state, 100, new Command.RegisterNode(Fixture.node(4, 1, "new4", 1)))
+                                state, 100, new ClusterCommand.RegisterNode(Fixture.node(4, 1, "new4", 1)))
                         .state();
         var changes = Planner.retarget(more, more.pools().get(1), Set.of(), Set.of(), Links.INTACT);
         List<Placement> after = new ArrayList<>();
@@ -375,9 +376,9 @@ class PlannerPropertyTest {
 
     private static ControlState stateWith(List<NodeRecord> nodes, int pgCount) {
         Fixture cluster = new Fixture();
-        cluster.applied(new Command.InitializeCluster(Fixture.CLUSTER));
-        nodes.forEach(node -> cluster.applied(new Command.RegisterNode(node)));
-        cluster.applied(new Command.CreatePool("p", 3, 2, Planner.place(pgCount, 3, nodes)));
+        cluster.applied(new ClusterCommand.InitializeCluster(Fixture.CLUSTER));
+        nodes.forEach(node -> cluster.applied(new ClusterCommand.RegisterNode(node)));
+        cluster.applied(new ClusterCommand.CreatePool("p", 3, 2, Planner.place(pgCount, 3, nodes)));
         return cluster.state();
     }
 

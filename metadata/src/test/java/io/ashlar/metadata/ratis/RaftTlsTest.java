@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.MetadataServer;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.Membership;
 import io.ashlar.security.NodeCredentials;
@@ -119,7 +121,7 @@ class RaftTlsTest {
                         Optional.of(credentials(1, InstantSource.system())));
         try (MetadataServer server = MetadataServer.start(config)) {
             NodeCredentials second = credentials(2, InstantSource.system());
-            apply(server, new Command.SetNodeKey(new NodeId(2), "", second.identity().key()));
+            apply(server, new AccessCommand.SetNodeKey(new NodeId(2), "", second.identity().key()));
             assertThat(askForVote(second, 2).hasServerReply()).isTrue();
 
             assertThatThrownBy(() -> askForVote(second, 3))
@@ -130,7 +132,7 @@ class RaftTlsTest {
             assertThatThrownBy(() -> askForVote(credentials(4, past), 4))
                     .hasMessageContaining("UNAVAILABLE");
 
-            apply(server, new Command.RemoveNode(new NodeId(2)));
+            apply(server, new ClusterCommand.RemoveNode(new NodeId(2)));
             assertThatThrownBy(() -> askForVote(second, 2))
                     .hasMessageContaining("the certificate of node 2 is revoked");
         }

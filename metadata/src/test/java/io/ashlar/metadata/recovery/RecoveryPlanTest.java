@@ -6,25 +6,28 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.BackupBook;
-import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.backups.BackupBook;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
-import io.ashlar.metadata.state.ImportBook;
-import io.ashlar.metadata.state.ImportRecord;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.Placement;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.state.Survey.Layer;
 import io.ashlar.metadata.state.Survey.Replica;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.ImportBook;
+import io.ashlar.metadata.volumes.ImportRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.wire.BackupCodec;
 import io.ashlar.metadata.wire.BackupSamples;
 import io.ashlar.metadata.wire.MirrorSamples;
@@ -121,11 +124,11 @@ class RecoveryPlanTest {
     @Test
     void aBackupPolicyBeginsANewSeriesAndAFillingVolumeKeepsItsBase() {
         cluster.applied(
-                new Command.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty()));
+                new BackupCommand.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty()));
         cluster.applied(BackupSamples.policy(db));
         cluster.applied(BackupSamples.status(cluster.index()));
         cluster.applied(
-                new Command.CreateWithBase(
+                new BackupCommand.CreateWithBase(
                         cluster.volume("restored", -1), BackupSamples.BASE, Fixture.STAMP));
 
         BackupBook book = plan(survey(1, replica(1, GROUP, epoch, 9))).state().backups();
@@ -166,7 +169,7 @@ class RecoveryPlanTest {
                 ControlStateMachine.apply(
                                 state,
                                 ++index,
-                                new Command.ReturnNode(Fixture.node(2, 99, "host2", 2)))
+                                new ClusterCommand.ReturnNode(Fixture.node(2, 99, "host2", 2)))
                         .state();
         Command lead =
                 Fixture.reconfigure(
@@ -200,11 +203,11 @@ class RecoveryPlanTest {
     @Test
     void anUnwrittenCloneKeepsItsSourceIfItsMoveHadOnlyBegun() {
         // Protects the inherited blocks, of which the other location has only some.
-        cluster.applied(Command.TakeSnapshots.at(new TreeMap<>(Map.of(db, 1L)), "s", 0));
+        cluster.applied(SnapshotCommand.TakeSnapshots.at(new TreeMap<>(Map.of(db, 1L)), "s", 0));
         var owner = cluster.state().volumes().get(db).owner();
         VolumeId clone =
-                new VolumeId(cluster.applied(new Command.CloneVolume("clone", db, 1, owner, -1)));
-        cluster.applied(Command.TakeSnapshots.at(new TreeMap<>(Map.of(clone, 1L)), "s", 0));
+                new VolumeId(cluster.applied(new SnapshotCommand.CloneVolume("clone", db, 1, owner, -1)));
+        cluster.applied(SnapshotCommand.TakeSnapshots.at(new TreeMap<>(Map.of(clone, 1L)), "s", 0));
         VolumeRecord saved = cluster.state().volumes().get(clone);
         PgId elsewhere = new PgId(1, saved.base() ^ 1);
 
@@ -345,7 +348,7 @@ class RecoveryPlanTest {
     @Test
     void aVolumeIsFollowedToAnotherPoolOnlyIfItsFormerOneIsEmpty() {
         Placement group = new Placement(new NodeId(1), Fixture.nodes(1, 2, 3));
-        cluster.applied(new Command.CreatePool("other", 3, 2, List.of(group, group)));
+        cluster.applied(new ClusterCommand.CreatePool("other", 3, 2, List.of(group, group)));
         PgId there = new PgId(2, 1);
         Replica arrived = replica(1, there, epoch, 5, new Layer(db, 1, 4));
 
@@ -366,14 +369,14 @@ class RecoveryPlanTest {
         long index = state.index();
         assertThat(state.recovery().holds(db)).isTrue();
         assertThat(
-                        ControlStateMachine.apply(state, ++index, new Command.FinishRecovery())
+                        ControlStateMachine.apply(state, ++index, new ClusterCommand.FinishRecovery())
                                 .outcome())
                 .isInstanceOf(Outcome.Rejected.class);
         state =
-                ControlStateMachine.apply(state, ++index, new Command.ReleaseVolumes(List.of(db)))
+                ControlStateMachine.apply(state, ++index, new ClusterCommand.ReleaseVolumes(List.of(db)))
                         .state();
         assertThat(state.recovery().isOpen()).isTrue();
-        state = ControlStateMachine.apply(state, ++index, new Command.FinishRecovery()).state();
+        state = ControlStateMachine.apply(state, ++index, new ClusterCommand.FinishRecovery()).state();
         assertThat(state.recovery().isOpen()).isFalse();
     }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.wire.EntryCodec;
 import io.ashlar.metadata.wire.Envelope;
 import io.ashlar.metadata.wire.Samples;
@@ -28,7 +28,7 @@ class ControlReplicaTest {
         Envelope first = host(CLIENT, 1, 1, 0, "a");
         Outcome outcome = apply(replica, 5, first);
         assertThat(outcome).isEqualTo(new Outcome.Applied(5, 0));
-        apply(replica, 6, new Envelope(CLIENT, 2, 1, 0, new Command.DeleteHost("a")));
+        apply(replica, 6, new Envelope(CLIENT, 2, 1, 0, new HostCommand.DeleteHost("a")));
         assertThat(apply(replica, 7, first)).isEqualTo(outcome);
         assertThat(replica.state().hosts()).isEmpty();
     }
@@ -36,13 +36,13 @@ class ControlReplicaTest {
     @Test
     void aRepeatAfterASnapshotInstallGetsTheOutcomeOfTheFirst() {
         Envelope first = host(CLIENT, 1, 1, 0, "a");
-        Envelope rejected = new Envelope(CLIENT, 2, 1, 0, new Command.DeleteHost("nobody"));
+        Envelope rejected = new Envelope(CLIENT, 2, 1, 0, new HostCommand.DeleteHost("nobody"));
         Outcome outcome = apply(replica, 5, first);
         Outcome rejection = apply(replica, 6, rejected);
         ControlReplica other = new ControlReplica();
         other.load(replica.save());
         assertThat(other.outcomeOf(CLIENT, 1)).isEqualTo(outcome);
-        apply(other, 7, new Envelope(new UUID(9, 9), 1, 1, 0, new Command.DeleteHost("a")));
+        apply(other, 7, new Envelope(new UUID(9, 9), 1, 1, 0, new HostCommand.DeleteHost("a")));
         assertThat(apply(other, 8, first)).isEqualTo(outcome);
         assertThat(apply(other, 9, rejected)).isEqualTo(rejection);
         assertThat(other.state().hosts()).isEmpty();
@@ -83,7 +83,7 @@ class ControlReplicaTest {
     void aLateRepeatOfAForgottenClientIsNotApplied() {
         Envelope first = host(CLIENT, 1, 1, 4, "a");
         apply(replica, 5, first);
-        apply(replica, 6, new Envelope(new UUID(8, 8), 1, 1, 5, new Command.DeleteHost("a")));
+        apply(replica, 6, new Envelope(new UUID(8, 8), 1, 1, 5, new HostCommand.DeleteHost("a")));
         for (int i = 0; i < SnapshotCodec.SESSIONS_MAX; i++) {
             apply(replica, 7 + i, host(new UUID(3, i), 1, 1, 6 + i, "x"));
         }
@@ -148,7 +148,7 @@ class ControlReplicaTest {
     private static Envelope host(
             UUID client, long sequence, long settledBelow, long viewIndex, String host) {
         return new Envelope(
-                client, sequence, settledBelow, viewIndex, new Command.CreateHost(host));
+                client, sequence, settledBelow, viewIndex, new HostCommand.CreateHost(host));
     }
 
     private static Outcome apply(ControlReplica replica, long index, Envelope envelope) {

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.engine.ConsensusEngine;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.EngineStatus;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.replica.ControlReplica;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.wire.EntryCodec;
 import io.ashlar.metadata.wire.Envelope;
 import io.ashlar.metadata.wire.SnapshotCodec;
@@ -62,7 +65,7 @@ class SubmissionsTest {
         for (int i = 0; i < 20; i++) {
             submit("h" + i);
         }
-        Command large = new Command.DeleteProject("p".repeat(EntryCodec.ENTRY_BYTES_MAX - 200));
+        Command large = new ProjectCommand.DeleteProject("p".repeat(EntryCodec.ENTRY_BYTES_MAX - 200));
         submissions.submit(
                 large, Runnable::run, outcome -> told.add(outcome.getClass().getSimpleName()));
         while (!engine.proposals.isEmpty()) {
@@ -99,7 +102,7 @@ class SubmissionsTest {
         }
         List<Outcome> outcomes = new ArrayList<>();
         submissions.submit(
-                new Command.LabelVolume(new VolumeId(1), labels, new TreeSet<>()),
+                new VolumeCommand.LabelVolume(new VolumeId(1), labels, new TreeSet<>()),
                 Runnable::run,
                 outcomes::add);
         assertThat(outcomes).singleElement().isInstanceOf(Outcome.Rejected.class);
@@ -168,7 +171,7 @@ class SubmissionsTest {
 
     private void submit(String host) {
         submissions.submit(
-                new Command.CreateHost(host),
+                new HostCommand.CreateHost(host),
                 Runnable::run,
                 outcome -> told.add(outcome.getClass().getSimpleName() + " " + host));
     }

@@ -2,8 +2,8 @@ package io.ashlar.metadata.submission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.state.ControlState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ class WatchersTest {
     private void publish(long index) {
         ControlState state =
                 ControlStateMachine.apply(
-                                ControlState.initial(), index, new Command.CreateHost("h"))
+                                ControlState.initial(), index, new HostCommand.CreateHost("h"))
                         .state();
         watchers.publish(state);
     }

@@ -6,14 +6,15 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.BackupPolicy;
-import io.ashlar.metadata.state.BackupRepository;
-import io.ashlar.metadata.state.BackupRun;
-import io.ashlar.metadata.state.BackupSelection;
-import io.ashlar.metadata.state.BackupStatus;
-import io.ashlar.metadata.state.BackupTask;
-import io.ashlar.metadata.state.ExternalBase;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupRepository;
+import io.ashlar.metadata.backups.BackupRun;
+import io.ashlar.metadata.backups.BackupSelection;
+import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupTask;
+import io.ashlar.metadata.backups.ExternalBase;
+import io.ashlar.metadata.model.Command;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,15 +39,15 @@ public final class BackupSamples {
 
     private BackupSamples() {}
 
-    public static Command.SetBackupPolicy policy(VolumeId volume) {
+    public static BackupCommand.SetBackupPolicy policy(VolumeId volume) {
         var settings =
                 new BackupPolicy.Settings(
                         "offsite", 3600, 60, new BackupPolicy.Keep(1, 2, 3, 4), 1 << 20, 86_400);
-        return new Command.SetBackupPolicy(
+        return new BackupCommand.SetBackupPolicy(
                 "nightly", new TreeSet<>(List.of(volume)), settings, SERIES, 1000);
     }
 
-    public static Command.SetBackupStatus status(long revision) {
+    public static BackupCommand.SetBackupStatus status(long revision) {
         var layers = new TreeMap<>(Map.of(new VolumeId(1), 2L));
         var task =
                 new BackupTask(
@@ -57,7 +58,7 @@ public final class BackupSamples {
                         true,
                         10,
                         20);
-        return new Command.SetBackupStatus(
+        return new BackupCommand.SetBackupStatus(
                 "nightly",
                 revision,
                 new BackupStatus(
@@ -78,7 +79,7 @@ public final class BackupSamples {
 
     /** The commands that set the fields of format version 3. */
     public static List<Command> ofVersion3(VolumeId volume, long index) {
-        Command.SetBackupPolicy policy = policy(volume);
+        BackupCommand.SetBackupPolicy policy = policy(volume);
         var selection =
                 BackupSelection.of(List.of("tier=gold"), "")
                         .withNames(new TreeSet<>(List.of("gone")), new TreeSet<>(List.of("old")));
@@ -99,10 +100,10 @@ public final class BackupSamples {
                         REPOSITORY.secrets(),
                         new BackupRepository.Options(true, true, true));
         return List.of(
-                new Command.SetBackupPolicy(
+                new BackupCommand.SetBackupPolicy(
                         "gold", policy.volumes(), policy.settings().with(selection), SERIES, 1000),
-                new Command.SetBackupStatus(
+                new BackupCommand.SetBackupStatus(
                         "gold", index, status(index).status().with(next -> next.ledger = ledger)),
-                new Command.SetBackupRepository(repository, Optional.empty()));
+                new BackupCommand.SetBackupRepository(repository, Optional.empty()));
     }
 }

@@ -3,15 +3,17 @@ package io.ashlar.metadata.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.command.Tenants;
-import io.ashlar.metadata.command.VolumeJobs;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.jobs.rules.VolumeJobs;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.machine.Tenants;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.projects.SettingOwners;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.QosLimits;
-import io.ashlar.metadata.state.SettingOwners;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.wire.SnapshotCodec.Snapshot;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -88,8 +90,8 @@ final class CheckedRun {
         assertThat(owners.projectFences()).allMatch(after.mappingBook().fencedHosts()::contains);
         assertThat(owners.adminSchedules()).allMatch(after.schedules()::containsKey);
         assertThat(owners.adminJobs()).allMatch(job -> after.jobs().all().get(job).isOpen());
-        Command change = command instanceof Command.Administer request ? request.change() : command;
-        if (change instanceof Command.InProject) {
+        Command change = command instanceof AccessCommand.Administer request ? request.change() : command;
+        if (change instanceof ProjectCommand.InProject) {
             checkAdministratorsSettings(before, after);
         }
     }

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.common.Crc32c;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.wire.SnapshotCodec.Snapshot;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -104,10 +105,10 @@ class CodecPropertyTest {
 
     @Test
     void textsAndBatchesTooLongAreRefusedWhenWritten() {
-        Command tooLong = new Command.CreateHost("x".repeat(2000));
+        Command tooLong = new HostCommand.CreateHost("x".repeat(2000));
         assertThatThrownBy(() -> entry(List.of(new Envelope(new UUID(1, 1), 1, 1, 0, tooLong))))
                 .isInstanceOf(IllegalArgumentException.class);
-        Envelope one = new Envelope(new UUID(1, 1), 1, 1, 0, new Command.CreateHost("h"));
+        Envelope one = new Envelope(new UUID(1, 1), 1, 1, 0, new HostCommand.CreateHost("h"));
         List<Envelope> many = new ArrayList<>();
         for (int i = 0; i <= EntryCodec.COMMANDS_MAX; i++) {
             many.add(one);

@@ -9,13 +9,16 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.state.ClusterSettings;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.wire.IdentityCodec.Identity;
 import io.ashlar.metadata.wire.SnapshotCodec.Snapshot;
 import io.netty.buffer.ByteBuf;
@@ -101,16 +104,16 @@ class GoldenFilesTest {
         ClusterSettings settings = ClusterSettings.VERSION_1;
         entry(
                 "entry-v1-trash",
-                new Command.ChangeSettings(settings, settings.withTrash(Duration.ofDays(1))));
+                new JobCommand.ChangeSettings(settings, settings.withTrash(Duration.ofDays(1))));
         entry("entry-v1-alua", explicitAlua(true), explicitAlua(false));
         NodeRecord node = Fixture.node(3, 4, "rack", 2).withNvme("10.0.0.1:4420");
-        entry("entry-v1-nvme", new Command.RegisterNode(node), new Command.ReturnNode(node));
+        entry("entry-v1-nvme", new ClusterCommand.RegisterNode(node), new ClusterCommand.ReturnNode(node));
         List<String> iscsi = List.of("192.0.2.1:3260", "[2001:db8::1]:3260");
         List<String> nvme = List.of("192.0.2.1:4420", "[2001:db8::1]:4420");
         entry(
                 "entry-v1-portals",
-                new Command.RegisterNode(node.withPortals(iscsi, List.of())),
-                new Command.ReturnNode(node.withPortals(iscsi.subList(0, 1), nvme)));
+                new ClusterCommand.RegisterNode(node.withPortals(iscsi, List.of())),
+                new ClusterCommand.ReturnNode(node.withPortals(iscsi.subList(0, 1), nvme)));
         entry(
                 "entry-v1-protection",
                 protection(new ReservationChange.Protect(new Nexus("iqn.a,i,0x1", 2), true)),
@@ -120,12 +123,12 @@ class GoldenFilesTest {
 
     private static Command explicitAlua(boolean isExplicit) {
         ClusterSettings settings = ClusterSettings.VERSION_1;
-        return new Command.ChangeSettings(
+        return new JobCommand.ChangeSettings(
                 settings.withExplicitAlua(!isExplicit), settings.withExplicitAlua(isExplicit));
     }
 
     private static Command protection(ReservationChange change) {
-        return new Command.ChangeReservations(new VolumeId(7), 3, change);
+        return new VolumeCommand.ChangeReservations(new VolumeId(7), 3, change);
     }
 
     static IntStream writtenVersions() {

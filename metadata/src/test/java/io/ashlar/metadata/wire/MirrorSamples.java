@@ -1,18 +1,20 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.MirrorChange;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorAttributes;
-import io.ashlar.metadata.state.MirrorBook;
-import io.ashlar.metadata.state.MirrorExtras;
-import io.ashlar.metadata.state.MirrorIncoming;
-import io.ashlar.metadata.state.MirrorObservations;
-import io.ashlar.metadata.state.MirrorPeer;
-import io.ashlar.metadata.state.MirrorPoint;
-import io.ashlar.metadata.state.MirrorSnapshot;
-import io.ashlar.metadata.state.QosLimits;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorAttributes;
+import io.ashlar.metadata.mirrors.MirrorBook;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorExtras;
+import io.ashlar.metadata.mirrors.MirrorIncoming;
+import io.ashlar.metadata.mirrors.MirrorObservations;
+import io.ashlar.metadata.mirrors.MirrorPeer;
+import io.ashlar.metadata.mirrors.MirrorPoint;
+import io.ashlar.metadata.mirrors.MirrorSnapshot;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.QosLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,7 +133,7 @@ public final class MirrorSamples {
                 Stream.of(
                         new MirrorChange.Configure(SETTINGS),
                         new MirrorChange.SetVolumes(keys),
-                        new MirrorChange.AddCopy(POINT, new Command.CreateHost("h")),
+                        new MirrorChange.AddCopy(POINT, new HostCommand.CreateHost("h")),
                         new MirrorChange.TakePoint(POINT, 1),
                         new MirrorChange.Acknowledge(Optional.of(POINT)),
                         new MirrorChange.Acknowledge(Optional.empty()),
@@ -163,9 +165,9 @@ public final class MirrorSamples {
                         new MirrorChange.Accept());
         return Stream.concat(
                 Stream.of(
-                        new Command.SetMirrorPeer(PEER, Optional.of(PEER)),
-                        new Command.DeleteMirrorPeer("south"),
-                        new Command.CreateMirror("shop", ID, "south", keys, "hdd", SETTINGS)),
-                changes.map(change -> new Command.ChangeMirror(ID, 6, numbers, change)));
+                        new MirrorCommand.SetMirrorPeer(PEER, Optional.of(PEER)),
+                        new MirrorCommand.DeleteMirrorPeer("south"),
+                        new MirrorCommand.CreateMirror("shop", ID, "south", keys, "hdd", SETTINGS)),
+                changes.map(change -> new MirrorCommand.ChangeMirror(ID, 6, numbers, change)));
     }
 }

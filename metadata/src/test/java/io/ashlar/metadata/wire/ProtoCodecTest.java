@@ -11,18 +11,26 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Outcome.Reason;
-import io.ashlar.metadata.state.ApiToken;
-import io.ashlar.metadata.state.ClusterEvent;
-import io.ashlar.metadata.state.ExternalBase;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.MappingMode;
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.ProjectAmounts;
-import io.ashlar.metadata.state.Role;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.ApiToken;
+import io.ashlar.metadata.access.Role;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.ExternalBase;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.health.ClusterEvent;
+import io.ashlar.metadata.health.HealthCommand;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.MappingMode;
+import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.wire.frozen.CommandCodec;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
@@ -47,26 +55,26 @@ class ProtoCodecTest {
     /** At least one of each kind, with no field at its default. */
     private static final List<Command.Version2> OWN_SAMPLES =
             List.of(
-                    new Command.IssueToken(
+                    new AccessCommand.IssueToken(
                             new ApiToken("ci", Role.OPERATOR, "c".repeat(64), 1000, 2000, "alice"),
                             "a".repeat(64)),
-                    new Command.RevokeTokenTree("alice", "bob"),
-                    new Command.MoveReplica(
+                    new AccessCommand.RevokeTokenTree("alice", "bob"),
+                    new ClusterCommand.MoveReplica(
                             new PgId(1, 2),
                             3,
                             new ProcessId(new NodeId(4), 5),
                             new DeviceId(new UUID(6, 7))),
-                    new Command.NoteScrubs(new NodeId(4), SnapshotHistory.scrubMarks()),
-                    new Command.DrainDevice(new NodeId(4), new DeviceId(new UUID(6, 7)), true),
-                    new Command.SetRdmaPortals(
+                    new ClusterCommand.NoteScrubs(new NodeId(4), SnapshotHistory.scrubMarks()),
+                    new ClusterCommand.DrainDevice(new NodeId(4), new DeviceId(new UUID(6, 7)), true),
+                    new ClusterCommand.SetRdmaPortals(
                             new ProcessId(new NodeId(4), 5), List.of("192.0.2.4:4420")),
-                    new Command.CreateLabeled(
-                            new Command.TakeSnapshots(
-                                    List.of(new Command.TakeSnapshots.Part(new VolumeId(1), 2)),
+                    new SnapshotCommand.CreateLabeled(
+                            new SnapshotCommand.TakeSnapshots(
+                                    List.of(new SnapshotCommand.TakeSnapshots.Part(new VolumeId(1), 2)),
                                     "daily",
                                     1000),
                             new TreeMap<>(Map.of("app", "db"))),
-                    new Command.CreateClone(
+                    new SnapshotCommand.CreateClone(
                             "copy",
                             new VolumeId(1),
                             2,
@@ -77,28 +85,28 @@ class ProtoCodecTest {
                             -1,
                             true,
                             new TreeMap<>(Map.of("app", "db"))),
-                    new Command.LabelSnapshot(
+                    new SnapshotCommand.LabelSnapshot(
                             new VolumeId(1),
                             2,
                             new TreeMap<>(Map.of("app", "db")),
                             new TreeSet<>(List.of("old"))),
-                    new Command.DeferVolumeDeletion(new VolumeId(1), 2, 1000),
-                    new Command.DeferSnapshotDeletion(new VolumeId(1), 2),
-                    new Command.Revert(new VolumeId(1), 2, 3),
-                    new Command.JoinSpans(
+                    new VolumeCommand.DeferVolumeDeletion(new VolumeId(1), 2, 1000),
+                    new SnapshotCommand.DeferSnapshotDeletion(new VolumeId(1), 2),
+                    new SnapshotCommand.Revert(new VolumeId(1), 2, 3),
+                    new VolumeCommand.JoinSpans(
                             new VolumeId(1),
                             2,
                             64,
                             List.of(new LayerSpan(new VolumeId(1), 3, 4, 5, 6))),
-                    new Command.MapWithMode(
+                    new HostCommand.MapWithMode(
                             MappingTarget.group("g"),
                             new VolumeId(1),
                             2,
                             new MappingMode(true, true),
                             true),
-                    new Command.FenceHost("h", true),
-                    new Command.MapSnapshot(
-                            new Command.MapWithMode(
+                    new HostCommand.FenceHost("h", true),
+                    new SnapshotCommand.MapSnapshot(
+                            new HostCommand.MapWithMode(
                                     MappingTarget.host("h"),
                                     new VolumeId(1),
                                     -1,
@@ -106,40 +114,40 @@ class ProtoCodecTest {
                                     true),
                             2,
                             new ProcessId(new NodeId(4), 5)),
-                    new Command.KeepMappings(new Command.DeleteVolume(new VolumeId(1), 2)),
-                    new Command.InProject("acme", new Command.CreateHost("h")),
-                    new Command.CreateProject("acme", new ProjectAmounts(1, 2, 3, 4)),
-                    new Command.SetQuotas("acme", new ProjectAmounts(1, 2, 3, 4)),
-                    new Command.DeleteProject("acme"),
-                    new Command.AssignHost("acme", "h", true),
-                    new Command.SetBackupRepository(
+                    new HostCommand.KeepMappings(new VolumeCommand.DeleteVolume(new VolumeId(1), 2)),
+                    new ProjectCommand.InProject("acme", new HostCommand.CreateHost("h")),
+                    new ProjectCommand.CreateProject("acme", new ProjectAmounts(1, 2, 3, 4)),
+                    new ProjectCommand.SetQuotas("acme", new ProjectAmounts(1, 2, 3, 4)),
+                    new ProjectCommand.DeleteProject("acme"),
+                    new ProjectCommand.AssignHost("acme", "h", true),
+                    new BackupCommand.SetBackupRepository(
                             BackupSamples.REPOSITORY,
                             Optional.of(BackupSamples.REPOSITORY.secrets())),
-                    new Command.DeleteBackupRepository("offsite"),
+                    new BackupCommand.DeleteBackupRepository("offsite"),
                     BackupSamples.policy(new VolumeId(1)),
-                    new Command.DeleteBackupPolicy("nightly"),
+                    new BackupCommand.DeleteBackupPolicy("nightly"),
                     BackupSamples.status(7),
-                    new Command.BeginBackup(
+                    new BackupCommand.BeginBackup(
                             BackupSamples.status(7),
-                            Command.TakeSnapshots.at(
+                            SnapshotCommand.TakeSnapshots.at(
                                     new TreeMap<>(Map.of(new VolumeId(1), 2L)), "s", 1000)),
-                    new Command.CreateWithBase(
-                            new Command.CreateHost("h"),
+                    new BackupCommand.CreateWithBase(
+                            new HostCommand.CreateHost("h"),
                             BackupSamples.BASE,
                             new JobStamp(new NodeId(4), 1000, true)),
-                    new Command.CreateWithBase(
-                            new Command.CreateHost("h"),
+                    new BackupCommand.CreateWithBase(
+                            new HostCommand.CreateHost("h"),
                             new ExternalBase.OfNbd("nbd://server/disk", 512),
                             new JobStamp(new NodeId(4), 1000, true)),
-                    new Command.SetVoters(5),
-                    new Command.NoteConditions(
+                    new ClusterCommand.SetVoters(5),
+                    new HealthCommand.NoteConditions(
                             List.of(
                                     new ClusterEvent(
                                             "NODE_DOWN", "node/2", true, "it is down", 5, 6)),
                             7),
-                    new Command.SplitPool(1, 256),
-                    new Command.SetReplicas(1, 4, 3),
-                    new Command.RaiseInSyncMin(1));
+                    new ClusterCommand.SplitPool(1, 256),
+                    new ClusterCommand.SetReplicas(1, 4, 3),
+                    new ClusterCommand.RaiseInSyncMin(1));
 
     private static final List<Command.Version2> SAMPLES =
             Stream.concat(OWN_SAMPLES.stream(), MirrorSamples.commands()).toList();

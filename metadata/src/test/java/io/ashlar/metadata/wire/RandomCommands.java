@@ -7,33 +7,43 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.CopyPointKey;
-import io.ashlar.metadata.command.AdminRequest;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.MirrorChange;
-import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.AdminRequest;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.ExternalBase;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.hosts.MappingMode;
+import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorAttributes;
+import io.ashlar.metadata.mirrors.MirrorChange;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorIncoming;
+import io.ashlar.metadata.mirrors.MirrorObservations;
+import io.ashlar.metadata.mirrors.MirrorPoint;
+import io.ashlar.metadata.mirrors.MirrorSnapshot;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.projects.Projects;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ExternalBase;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.metadata.state.MappingMode;
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorAttributes;
-import io.ashlar.metadata.state.MirrorIncoming;
-import io.ashlar.metadata.state.MirrorObservations;
-import io.ashlar.metadata.state.MirrorPoint;
-import io.ashlar.metadata.state.MirrorSnapshot;
-import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.metadata.state.ProjectView;
-import io.ashlar.metadata.state.Projects;
-import io.ashlar.metadata.state.QosLimits;
-import io.ashlar.metadata.state.SnapshotSchedule;
-import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.metadata.state.VolumeTraits;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeTraits;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -75,14 +85,14 @@ public final class RandomCommands {
         state = project.isEmpty() ? whole : ProjectView.of(whole, project);
         Command change = change();
         if (chance(10)) {
-            change = new Command.KeepMappings(change);
+            change = new HostCommand.KeepMappings(change);
         }
         if (!project.isEmpty()) {
-            change = new Command.InProject(project, change);
+            change = new ProjectCommand.InProject(project, change);
         }
         return switch (random.nextInt(30)) {
-            case 0 -> new Command.ConcludeRequest(request(), 200, text(Limits.ANSWER_MAX));
-            case 1, 2, 3, 4, 5, 6 -> new Command.Administer(request(), change);
+            case 0 -> new AccessCommand.ConcludeRequest(request(), 200, text(Limits.ANSWER_MAX));
+            case 1, 2, 3, 4, 5, 6 -> new AccessCommand.Administer(request(), change);
             default -> change;
         };
     }
@@ -110,22 +120,21 @@ public final class RandomCommands {
         return area < 22 ? ofBackup(volume) : ofMirror(volume);
     }
 
-    private Command.CreateVolume plainVolume() {
-        return new Command.CreateVolume(
+    private VolumeCommand.CreateVolume plainVolume() {
+        return new VolumeCommand.CreateVolume(
                 name("v", 12), "p", size(), 1 << 20, 512, 0, OWNER, chance(12) ? lun() : -1);
     }
 
     private Command creation() {
         return switch (random.nextInt(8)) {
-            case 0 -> new Command.CreateLabeled(plainVolume(), labels());
-            case 1 -> new Command.CreateReplicatedVolume(plainVolume());
+            case 0 -> plainVolume().labeled(labels());
+            case 1 -> plainVolume().with(Durability.REPLICATED);
             case 2 ->
-                    new Command.CreateEncryptedVolume(
-                            plainVolume(), BackupSamples.REPOSITORY.secrets());
+                    plainVolume().encrypted(BackupSamples.REPOSITORY.secrets());
             case 3 ->
                     chance(2)
-                            ? new Command.CreateForEveryHost(plainVolume())
-                            : new Command.CreateWithBase(
+                            ? plainVolume().forEveryHost(true)
+                            : new BackupCommand.CreateWithBase(
                                     plainVolume(),
                                     chance(2)
                                             ? BackupSamples.BASE
@@ -139,31 +148,31 @@ public final class RandomCommands {
         VolumeId id = volume.id();
         long epoch = volume.accessEpoch();
         return switch (random.nextInt(17)) {
-            case 0 -> new Command.DeleteVolume(id, epoch);
-            case 1 -> new Command.DeferVolumeDeletion(id, epoch, 5);
-            case 2 -> new Command.TrashVolume(id, epoch, 5);
-            case 3, 4 -> new Command.RestoreVolume(id, name("v", 12));
+            case 0 -> new VolumeCommand.DeleteVolume(id, epoch);
+            case 1 -> new VolumeCommand.DeferVolumeDeletion(id, epoch, 5);
+            case 2 -> new VolumeCommand.TrashVolume(id, epoch, 5);
+            case 3, 4 -> new VolumeCommand.RestoreVolume(id, name("v", 12));
             case 5 ->
-                    new Command.PurgeVolume(
+                    new VolumeCommand.PurgeVolume(
                             id,
                             volume.traits().trashed().map(VolumeTraits.Trashed::millis).orElse(0L));
             case 6 ->
-                    new Command.RenameVolume(
+                    new VolumeCommand.RenameVolume(
                             id, chance(8) ? text(340) : volume.name(), name("v", 12));
-            case 7 -> new Command.GrowVolume(id, volume.bytes(), size());
+            case 7 -> new VolumeCommand.GrowVolume(id, volume.bytes(), size());
             case 8 ->
-                    new Command.ShrinkVolume(
+                    new VolumeCommand.ShrinkVolume(
                             id, epoch, volume.bytes(), size(), chance(2) ? "" : snapshotName(), 5);
-            case 9 -> new Command.LabelVolume(id, labels(), new TreeSet<>(labels().keySet()));
-            case 10, 11 -> new Command.LimitVolume(id, limits());
-            case 12 -> new Command.ChangeReservations(id, epoch, ReservationSamples.change(random));
+            case 9 -> new VolumeCommand.LabelVolume(id, labels(), new TreeSet<>(labels().keySet()));
+            case 10, 11 -> new VolumeCommand.LimitVolume(id, limits());
+            case 12 -> new VolumeCommand.ChangeReservations(id, epoch, ReservationSamples.change(random));
             case 13 ->
                     chance(2)
-                            ? new Command.HardenVolume(id, epoch)
-                            : new Command.FormatVolume(id, epoch, volume.layer());
-            case 14 -> new Command.TakeOwnership(id, epoch, OWNER);
+                            ? new VolumeCommand.HardenVolume(id, epoch)
+                            : new SnapshotCommand.FormatVolume(id, epoch, volume.layer());
+            case 14 -> new VolumeCommand.TakeOwnership(id, epoch, OWNER);
             case 15 ->
-                    new Command.SetSchedule(
+                    new SnapshotCommand.SetSchedule(
                             new SnapshotSchedule(
                                     name("hourly", 2),
                                     new TreeSet<>(List.of(id)),
@@ -171,7 +180,7 @@ public final class RandomCommands {
                                     0,
                                     1 + random.nextInt(3),
                                     0));
-            default -> new Command.DeleteSchedule(name("hourly", 2));
+            default -> new SnapshotCommand.DeleteSchedule(name("hourly", 2));
         };
     }
 
@@ -181,21 +190,21 @@ public final class RandomCommands {
         long layer = layer(volume);
         return switch (random.nextInt(16)) {
             case 0, 1, 2 -> snapshotOf(volume);
-            case 3 -> new Command.CreateLabeled(snapshotOf(volume), labels());
+            case 3 -> new SnapshotCommand.CreateLabeled(snapshotOf(volume), labels());
             case 4 ->
-                    new Command.ChangeSnapshot(
+                    new SnapshotCommand.ChangeSnapshot(
                             id, layer, Optional.of(snapshotName()), Optional.empty());
             case 5, 6 ->
-                    new Command.ChangeSnapshot(id, layer, Optional.empty(), Optional.of(chance(2)));
-            case 7 -> new Command.DeleteSnapshot(id, layer);
-            case 8 -> new Command.DeferSnapshotDeletion(id, layer);
+                    new SnapshotCommand.ChangeSnapshot(id, layer, Optional.empty(), Optional.of(chance(2)));
+            case 7 -> new SnapshotCommand.DeleteSnapshot(id, layer);
+            case 8 -> new SnapshotCommand.DeferSnapshotDeletion(id, layer);
             case 9 ->
                     chance(2)
-                            ? new Command.Revert(id, epoch, layer)
-                            : new Command.RollBack(id, epoch, layer, snapshotName(), 5);
-            case 10 -> new Command.CloneVolume(name("v", 12), id, layer, OWNER, -1);
+                            ? new SnapshotCommand.Revert(id, epoch, layer)
+                            : new SnapshotCommand.RollBack(id, epoch, layer, snapshotName(), 5);
+            case 10 -> new SnapshotCommand.CloneVolume(name("v", 12), id, layer, OWNER, -1);
             case 11 ->
-                    new Command.CreateClone(
+                    new SnapshotCommand.CreateClone(
                             name("v", 12),
                             id,
                             chance(2) ? 0 : layer,
@@ -206,33 +215,33 @@ public final class RandomCommands {
                             -1,
                             false,
                             labels());
-            case 12 -> new Command.LabelSnapshot(id, layer, labels(), new TreeSet<>());
-            case 13 -> new Command.TakeCopyPoint(id, epoch, KEY);
+            case 12 -> new SnapshotCommand.LabelSnapshot(id, layer, labels(), new TreeSet<>());
+            case 13 -> new SnapshotCommand.TakeCopyPoint(id, epoch, KEY);
             case 14 ->
-                    new Command.EndCopyPoint(
+                    new SnapshotCommand.EndCopyPoint(
                             id, pick(volume.layers().copyPoints().keySet(), 1L), chance(2));
-            default -> new Command.JoinSpans(id, volume.pool(), 4, List.of());
+            default -> new VolumeCommand.JoinSpans(id, volume.pool(), 4, List.of());
         };
     }
 
-    private Command.TakeSnapshots snapshotOf(VolumeRecord volume) {
-        return Command.TakeSnapshots.at(
+    private SnapshotCommand.TakeSnapshots snapshotOf(VolumeRecord volume) {
+        return SnapshotCommand.TakeSnapshots.at(
                 new TreeMap<>(Map.of(volume.id(), volume.accessEpoch())), snapshotName(), 5);
     }
 
     private Command ofHost() {
         return switch (random.nextInt(12)) {
-            case 0, 1, 2 -> new Command.CreateHost("iqn.h" + random.nextInt(9));
-            case 3 -> new Command.DeleteHost(host());
-            case 4 -> new Command.SetNqn(host(), pick(state.nqns().keySet(), "nqn.n"), false);
-            case 5 -> new Command.SetNqn(host(), "nqn.\u20ac" + random.nextInt(6), true);
-            case 6, 7 -> new Command.FenceHost(host(), chance(2));
-            case 8 -> new Command.CreateHostGroup(name("g", 2));
+            case 0, 1, 2 -> new HostCommand.CreateHost("iqn.h" + random.nextInt(9));
+            case 3 -> new HostCommand.DeleteHost(host());
+            case 4 -> new HostCommand.SetNqn(host(), pick(state.nqns().keySet(), "nqn.n"), false);
+            case 5 -> new HostCommand.SetNqn(host(), "nqn.\u20ac" + random.nextInt(6), true);
+            case 6, 7 -> new HostCommand.FenceHost(host(), chance(2));
+            case 8 -> new HostCommand.CreateHostGroup(name("g", 2));
             case 9 ->
                     chance(2)
-                            ? new Command.DeleteHostGroup(group())
-                            : new Command.LeaveHostGroup(group(), host());
-            default -> new Command.JoinHostGroup(group(), host());
+                            ? new HostCommand.DeleteHostGroup(group())
+                            : new HostCommand.LeaveHostGroup(group(), host());
+            default -> new HostCommand.JoinHostGroup(group(), host());
         };
     }
 
@@ -243,19 +252,19 @@ public final class RandomCommands {
                         ? MappingTarget.ANY_HOST
                         : chance(3) ? MappingTarget.group(group()) : MappingTarget.host(host());
         var mapping =
-                new Command.MapWithMode(
+                new HostCommand.MapWithMode(
                         target, id, lun(), new MappingMode(!chance(3), chance(4)), chance(2));
         return switch (random.nextInt(12)) {
-            case 0, 1 -> new Command.MapVolume(new Mapping(host(), id, lun()));
-            case 2 -> new Command.MapVolumeToGroup(group(), id, lun());
+            case 0, 1 -> new HostCommand.MapVolume(new Mapping(host(), id, lun()));
+            case 2 -> new HostCommand.MapVolumeToGroup(group(), id, lun());
             case 3, 4 -> mapping;
-            case 5, 6 -> new Command.MapSnapshot(mapping, layer(volume), OWNER);
-            case 7 -> new Command.UnmapVolumeFromGroup(group(), id);
+            case 5, 6 -> new SnapshotCommand.MapSnapshot(mapping, layer(volume), OWNER);
+            case 7 -> new HostCommand.UnmapVolumeFromGroup(group(), id);
             case 8 ->
                     chance(3)
-                            ? new Command.MapToEveryHost(id, lun())
-                            : new Command.UnmapFromEveryHost(id);
-            default -> new Command.UnmapVolume(host(), id);
+                            ? new HostCommand.MapToEveryHost(id, lun())
+                            : new HostCommand.UnmapFromEveryHost(id);
+            default -> new HostCommand.UnmapVolume(host(), id);
         };
     }
 
@@ -263,7 +272,7 @@ public final class RandomCommands {
         JobRecord job = pick(state.jobs().open().toList(), null);
         var stamp = new JobStamp(new NodeId(1), 5, !chance(4));
         if (job == null || chance(3)) {
-            return new Command.StartJob(
+            return new JobCommand.StartJob(
                     switch (random.nextInt(5)) {
                         case 0 ->
                                 JobKind.MovePool.to(
@@ -274,8 +283,8 @@ public final class RandomCommands {
                     stamp);
         }
         if (chance(3) || !project.isEmpty()) {
-            return new Command.ChangeJob(
-                    job.id(), pick(List.of(Command.ChangeJob.Wish.values()), null), stamp);
+            return new JobCommand.ChangeJob(
+                    job.id(), pick(List.of(JobCommand.ChangeJob.Wish.values()), null), stamp);
         }
         PgId group =
                 pick(
@@ -286,11 +295,11 @@ public final class RandomCommands {
         if (job.kind() instanceof JobKind.MovePool move) {
             VolumeRecord moving = state.volumes().getOrDefault(move.volume(), volume);
             return move.copying() == 0
-                    ? new Command.FreezeForMove(job.id(), moving.accessEpoch(), KEY, chance(2))
-                    : new Command.FinishLayer(job.id(), group, move.copying());
+                    ? new JobCommand.FreezeForMove(job.id(), moving.accessEpoch(), KEY, chance(2))
+                    : new JobCommand.FinishLayer(job.id(), group, move.copying());
         }
         return chance(4)
-                ? new Command.AdvanceJob(
+                ? new JobCommand.AdvanceJob(
                         job.id(),
                         job.index(),
                         pick(List.of(JobRecord.State.values()), null),
@@ -298,7 +307,7 @@ public final class RandomCommands {
                         job.total(),
                         text(Limits.NOTE_MAX),
                         stamp)
-                : new Command.FinishGroup(job.id(), group);
+                : new JobCommand.FinishGroup(job.id(), group);
     }
 
     private Command ofImport(VolumeRecord any) {
@@ -307,10 +316,10 @@ public final class RandomCommands {
         VolumeId id = volume.id();
         long epoch = volume.accessEpoch();
         return switch (random.nextInt(4)) {
-            case 0 -> new Command.BeginImport(any.id(), any.accessEpoch(), STREAM, layer(any));
-            case 1 -> new Command.NoteImport(id, STREAM, true, 0);
-            case 2 -> new Command.FinishImport(id, epoch, STREAM, snapshotName(), STREAM, 5);
-            default -> new Command.CancelImport(id, epoch, STREAM);
+            case 0 -> new VolumeCommand.BeginImport(any.id(), any.accessEpoch(), STREAM, layer(any));
+            case 1 -> new VolumeCommand.NoteImport(id, STREAM, true, 0);
+            case 2 -> new VolumeCommand.FinishImport(id, epoch, STREAM, snapshotName(), STREAM, 5);
+            default -> new VolumeCommand.CancelImport(id, epoch, STREAM);
         };
     }
 
@@ -318,14 +327,14 @@ public final class RandomCommands {
         String name = pick(PROJECTS, "");
         var quotas = new ProjectAmounts(quota(16 * MIB), quota(6), quota(6), quota(4));
         return switch (random.nextInt(8)) {
-            case 0, 1 -> new Command.CreateProject(name, quotas);
+            case 0, 1 -> new ProjectCommand.CreateProject(name, quotas);
             case 2 ->
                     chance(3)
-                            ? new Command.DeleteProject(name)
-                            : new Command.SetQuotas(name, quotas);
-            case 3 -> new Command.AssignHost(name, host(), chance(2));
+                            ? new ProjectCommand.DeleteProject(name)
+                            : new ProjectCommand.SetQuotas(name, quotas);
+            case 3 -> new ProjectCommand.AssignHost(name, host(), chance(2));
             case 4 ->
-                    new Command.CreatePool(
+                    new ClusterCommand.CreatePool(
                             "q",
                             3,
                             2,
@@ -338,15 +347,15 @@ public final class RandomCommands {
     private Command sample() {
         Command command = samples.command();
         return switch (command) {
-            case Command.RegisterNode _,
-                    Command.ReturnNode _,
-                    Command.Announce _,
-                    Command.SetAdminState _,
-                    Command.ReplaceNode _,
-                    Command.StartJob _,
-                    Command.FinalizeUpgrade _,
-                    Command.Administer _,
-                    Command.ConcludeRequest _ ->
+            case ClusterCommand.RegisterNode _,
+                    ClusterCommand.ReturnNode _,
+                    ClusterCommand.Announce _,
+                    ClusterCommand.SetAdminState _,
+                    ClusterCommand.ReplaceNode _,
+                    JobCommand.StartJob _,
+                    ClusterCommand.FinalizeUpgrade _,
+                    AccessCommand.Administer _,
+                    AccessCommand.ConcludeRequest _ ->
                     sample();
             default -> command;
         };
@@ -355,17 +364,17 @@ public final class RandomCommands {
     private Command ofBackup(VolumeRecord volume) {
         BackupPolicy policy = pick(state.backups().policies().values(), null);
         if (state.backups().repositories().isEmpty()) {
-            return new Command.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty());
+            return new BackupCommand.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty());
         } else if (policy == null || chance(4)) {
             return BackupSamples.policy(volume.id());
         }
-        Command.SetBackupStatus status = BackupSamples.status(policy.revision());
+        BackupCommand.SetBackupStatus status = BackupSamples.status(policy.revision());
         return switch (random.nextInt(8)) {
-            case 0 -> new Command.DeleteBackupPolicy(policy.name());
-            case 1 -> new Command.DeleteBackupRepository(BackupSamples.REPOSITORY.name());
+            case 0 -> new BackupCommand.DeleteBackupPolicy(policy.name());
+            case 1 -> new BackupCommand.DeleteBackupRepository(BackupSamples.REPOSITORY.name());
             case 2, 3 -> status;
             default ->
-                    new Command.BeginBackup(
+                    new BackupCommand.BeginBackup(
                             status,
                             snapshotOf(state.volumes().get(pick(policy.volumes(), volume.id()))));
         };
@@ -375,11 +384,11 @@ public final class RandomCommands {
         Mirror mirror = pick(state.mirrors().all().values(), null);
         SortedMap<VolumeId, UUID> one = new TreeMap<>(Map.of(volume.id(), id()));
         if (state.mirrors().peers().isEmpty()) {
-            return new Command.SetMirrorPeer(
+            return new MirrorCommand.SetMirrorPeer(
                     MirrorSamples.book(volume.id()).peers().firstEntry().getValue(),
                     Optional.empty());
         } else if (mirror == null || chance(12)) {
-            return new Command.CreateMirror(
+            return new MirrorCommand.CreateMirror(
                     "m" + random.nextInt(2),
                     id(),
                     state.mirrors().peers().firstKey(),
@@ -394,7 +403,7 @@ public final class RandomCommands {
                     .keySet()
                     .forEach(id -> held.put(id, state.volumes().get(id).accessEpoch()));
         }
-        return new Command.ChangeMirror(mirror.id(), 0, held, change);
+        return new MirrorCommand.ChangeMirror(mirror.id(), 0, held, change);
     }
 
     private MirrorChange mirrorChange(Mirror mirror, SortedMap<VolumeId, UUID> one) {

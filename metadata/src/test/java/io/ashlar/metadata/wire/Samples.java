@@ -14,24 +14,32 @@ import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
-import io.ashlar.metadata.command.AdminRequest;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.state.ApiToken;
-import io.ashlar.metadata.state.ClusterSettings;
-import io.ashlar.metadata.state.Compression;
-import io.ashlar.metadata.state.HealthMute;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.NodeRecord.AdminState;
-import io.ashlar.metadata.state.Placement;
-import io.ashlar.metadata.state.QosLimits;
-import io.ashlar.metadata.state.Role;
-import io.ashlar.metadata.state.SnapshotSchedule;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.AdminRequest;
+import io.ashlar.metadata.access.ApiToken;
+import io.ashlar.metadata.access.Role;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.Compression;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord.AdminState;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.health.HealthCommand;
+import io.ashlar.metadata.health.HealthMute;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,19 +87,19 @@ public final class Samples {
 
     private Command command(int kind) {
         return switch (kind) {
-            case 0 -> new Command.InitializeCluster(new UUID(5, random.nextInt(3)));
+            case 0 -> new ClusterCommand.InitializeCluster(new UUID(5, random.nextInt(3)));
             case 1, 2 ->
-                    new Command.RegisterNode(
+                    new ClusterCommand.RegisterNode(
                             Fixture.node(
                                     1 + random.nextInt(4),
                                     random.nextInt(3),
                                     "host" + random.nextInt(5),
                                     random.nextInt(3)));
             case 3 ->
-                    new Command.SetAdminState(
+                    new ClusterCommand.SetAdminState(
                             node(), AdminState.values()[random.nextInt(3)], stamp());
             case 4 ->
-                    new Command.CreatePool(
+                    new ClusterCommand.CreatePool(
                             name(),
                             random.nextInt(4),
                             random.nextInt(3),
@@ -112,10 +120,10 @@ public final class Samples {
             case 7 -> reconfigure(new Change.Petition());
             case 8 -> reconfigure(new Change.Lead());
             case 9 ->
-                    new Command.RetargetGroup(
+                    new ClusterCommand.RetargetGroup(
                             pg(), new Placement(node(), nodes()), new Placement(node(), nodes()));
             case 10 ->
-                    new Command.CreateVolume(
+                    new VolumeCommand.CreateVolume(
                             name(),
                             name(),
                             4096L * random.nextInt(9),
@@ -124,26 +132,26 @@ public final class Samples {
                             random.nextInt(4),
                             process(),
                             random.nextInt(5) - 1);
-            case 11 -> new Command.DeleteVolume(volume(), random.nextInt(4));
+            case 11 -> new VolumeCommand.DeleteVolume(volume(), random.nextInt(4));
             case 12 ->
                     random.nextInt(2) == 0
-                            ? new Command.TakeOwnership(volume(), random.nextInt(4), process())
-                            : new Command.MoveOwnership(volume(), random.nextInt(4), process());
+                            ? new VolumeCommand.TakeOwnership(volume(), random.nextInt(4), process())
+                            : new VolumeCommand.MoveOwnership(volume(), random.nextInt(4), process());
             case 13 ->
                     random.nextInt(2) == 0
-                            ? new Command.CreateHost("iqn." + name())
-                            : new Command.DeleteHost("iqn." + name());
+                            ? new HostCommand.CreateHost("iqn." + name())
+                            : new HostCommand.DeleteHost("iqn." + name());
             case 14 ->
-                    new Command.MapVolume(
+                    new HostCommand.MapVolume(
                             new Mapping("iqn." + name(), volume(), random.nextInt(5) - 1));
-            case 15 -> new Command.RemoveNode(node());
-            case 17 -> new Command.StartJob(jobKind(), stamp());
+            case 15 -> new ClusterCommand.RemoveNode(node());
+            case 17 -> new JobCommand.StartJob(jobKind(), stamp());
             case 18 ->
-                    new Command.ChangeJob(
-                            job(), Command.ChangeJob.Wish.values()[random.nextInt(3)], stamp());
+                    new JobCommand.ChangeJob(
+                            job(), JobCommand.ChangeJob.Wish.values()[random.nextInt(3)], stamp());
             case 19 -> {
                 int total = random.nextInt(4);
-                yield new Command.AdvanceJob(
+                yield new JobCommand.AdvanceJob(
                         job(),
                         random.nextInt(400),
                         JobRecord.State.values()[random.nextInt(5)],
@@ -152,94 +160,94 @@ public final class Samples {
                         name(),
                         stamp());
             }
-            case 20 -> new Command.FinishGroup(job(), pg());
-            case 21 -> new Command.ChangeSettings(settings(), settings());
+            case 20 -> new JobCommand.FinishGroup(job(), pg());
+            case 21 -> new JobCommand.ChangeSettings(settings(), settings());
             case 16 -> reconfigure(new Change.HandOver(node()));
-            case 23 -> new Command.ReplaceNode(node(), node(), stamp());
+            case 23 -> new ClusterCommand.ReplaceNode(node(), node(), stamp());
             case 22 ->
-                    new Command.SetNode(
+                    new ClusterCommand.SetNode(
                             node(),
                             random.nextInt(2) == 0
                                     ? OptionalInt.empty()
                                     : OptionalInt.of(random.nextInt(9) - 1),
                             random.nextInt(2) == 0 ? Optional.empty() : Optional.of(name()));
-            case 25 -> new Command.SetChap("iqn." + name(), chap());
+            case 25 -> new HostCommand.SetChap("iqn." + name(), chap());
             case 27 ->
-                    new Command.GrowVolume(
+                    new VolumeCommand.GrowVolume(
                             volume(), 4096L * random.nextInt(9), 4096L * random.nextInt(9));
             case 26 ->
-                    new Command.ChangeReservations(
+                    new VolumeCommand.ChangeReservations(
                             volume(), random.nextInt(4), ReservationSamples.change(random));
-            case 28 -> new Command.CreateHostGroup(name());
-            case 29 -> new Command.JoinHostGroup(name(), "iqn." + name());
-            case 30 -> new Command.MapVolumeToGroup(name(), volume(), random.nextInt(5) - 1);
-            case 31 -> new Command.UnmapVolumeFromGroup(name(), volume());
-            case 32 -> new Command.LeaveHostGroup(name(), "iqn." + name());
-            case 33 -> new Command.DeleteHostGroup(name());
-            case 34 -> new Command.Administer(request(), command(random.nextInt(34)));
-            case 36 -> new Command.RenameVolume(volume(), name(), name());
+            case 28 -> new HostCommand.CreateHostGroup(name());
+            case 29 -> new HostCommand.JoinHostGroup(name(), "iqn." + name());
+            case 30 -> new HostCommand.MapVolumeToGroup(name(), volume(), random.nextInt(5) - 1);
+            case 31 -> new HostCommand.UnmapVolumeFromGroup(name(), volume());
+            case 32 -> new HostCommand.LeaveHostGroup(name(), "iqn." + name());
+            case 33 -> new HostCommand.DeleteHostGroup(name());
+            case 34 -> new AccessCommand.Administer(request(), command(random.nextInt(34)));
+            case 36 -> new VolumeCommand.RenameVolume(volume(), name(), name());
             case 37 ->
-                    new Command.LabelVolume(
+                    new VolumeCommand.LabelVolume(
                             volume(),
                             new TreeMap<>(Map.of("k" + random.nextInt(3), name())),
                             new TreeSet<>(List.of("k" + random.nextInt(3))));
-            case 38 -> new Command.TrashVolume(volume(), random.nextInt(4), random.nextInt(9));
-            case 39 -> new Command.RestoreVolume(volume(), name());
-            case 40 -> new Command.PurgeVolume(volume(), random.nextInt(9));
+            case 38 -> new VolumeCommand.TrashVolume(volume(), random.nextInt(4), random.nextInt(9));
+            case 39 -> new VolumeCommand.RestoreVolume(volume(), name());
+            case 40 -> new VolumeCommand.PurgeVolume(volume(), random.nextInt(9));
             case 35 ->
-                    new Command.ConcludeRequest(request(), 199 + random.nextInt(4), "{}" + name());
+                    new AccessCommand.ConcludeRequest(request(), 199 + random.nextInt(4), "{}" + name());
             case 41 ->
-                    new Command.TakeSnapshots(
+                    new SnapshotCommand.TakeSnapshots(
                             IntStream.range(0, 1 + random.nextInt(2))
                                     .mapToObj(_ ->
-                                            new Command.TakeSnapshots.Part(
+                                            new SnapshotCommand.TakeSnapshots.Part(
                                                     volume(), random.nextInt(4)))
                                     .toList(),
                             name(),
                             random.nextInt(1000));
             case 42 ->
-                    new Command.ChangeSnapshot(volume(), layer(), name(), random.nextInt(2) == 0);
-            case 43 -> new Command.DeleteSnapshot(volume(), layer());
+                    new SnapshotCommand.ChangeSnapshot(volume(), layer(), name(), random.nextInt(2) == 0);
+            case 43 -> new SnapshotCommand.DeleteSnapshot(volume(), layer());
             case 44 ->
-                    new Command.RollBack(
+                    new SnapshotCommand.RollBack(
                             volume(), random.nextInt(4), layer(), name(), random.nextInt(1000));
             case 45 ->
-                    new Command.CloneVolume(
+                    new SnapshotCommand.CloneVolume(
                             name(), volume(), layer(), process(), random.nextInt(5) - 1);
-            case 46 -> new Command.LimitVolume(volume(), limits());
-            case 47 -> new Command.LimitPool(random.nextInt(3), limits());
-            case 48 -> new Command.SetSchedule(schedule());
-            case 49 -> new Command.DeleteSchedule(name());
-            case 50 -> new Command.NoteSchedule(name(), random.nextInt(1000));
-            case 51 -> new Command.StartJob(new JobKind.Flatten(volume(), layer()), stamp());
+            case 46 -> new VolumeCommand.LimitVolume(volume(), limits());
+            case 47 -> new ClusterCommand.LimitPool(random.nextInt(3), limits());
+            case 48 -> new SnapshotCommand.SetSchedule(schedule());
+            case 49 -> new SnapshotCommand.DeleteSchedule(name());
+            case 50 -> new SnapshotCommand.NoteSchedule(name(), random.nextInt(1000));
+            case 51 -> new JobCommand.StartJob(new JobKind.Flatten(volume(), layer()), stamp());
             case 52 ->
-                    new Command.TakeCopyPoint(
+                    new SnapshotCommand.TakeCopyPoint(
                             volume(),
                             random.nextInt(4),
                             new CopyPointKey.Clear(Secret.of("k".repeat(31 + random.nextInt(2)))));
-            case 53 -> new Command.EndCopyPoint(volume(), layer(), random.nextInt(2) == 0);
-            case 54 -> new Command.FormatVolume(volume(), random.nextInt(4), layer());
+            case 53 -> new SnapshotCommand.EndCopyPoint(volume(), layer(), random.nextInt(2) == 0);
+            case 54 -> new SnapshotCommand.FormatVolume(volume(), random.nextInt(4), layer());
             case 55 ->
-                    new Command.BeginImport(
+                    new VolumeCommand.BeginImport(
                             volume(), random.nextInt(4), stream(), random.nextInt(4));
             case 56 ->
-                    new Command.NoteImport(
+                    new VolumeCommand.NoteImport(
                             volume(), stream(), random.nextInt(2) == 0, random.nextInt(9));
             case 57 ->
-                    new Command.FinishImport(
+                    new VolumeCommand.FinishImport(
                             volume(), random.nextInt(4), stream(), name(), stream(), 7);
-            case 58 -> new Command.CancelImport(volume(), random.nextInt(4), stream());
-            case 59 -> new Command.SealChap("iqn." + name(), sealedChap());
+            case 58 -> new VolumeCommand.CancelImport(volume(), random.nextInt(4), stream());
+            case 59 -> new HostCommand.SealChap("iqn." + name(), sealedChap());
             case 60 ->
-                    new Command.ResealChap(
+                    new HostCommand.ResealChap(
                             "iqn." + name(),
                             random.nextInt(2) == 0 ? Optional.empty() : Optional.of(sealedChap()),
                             sealedChap());
             case 61 ->
-                    new Command.CreateEncryptedVolume((Command.CreateVolume) command(10), sealed());
-            case 62 -> new Command.ResealVolumeKey(volume(), sealed(), sealed());
+                    ((VolumeCommand.CreateVolume) command(10)).encrypted(sealed());
+            case 62 -> new VolumeCommand.ResealVolumeKey(volume(), sealed(), sealed());
             case 63 ->
-                    new Command.ShrinkVolume(
+                    new VolumeCommand.ShrinkVolume(
                             volume(),
                             random.nextInt(4),
                             4096L * random.nextInt(9),
@@ -247,13 +255,13 @@ public final class Samples {
                             name(),
                             random.nextInt(1000));
             case 64 ->
-                    new Command.TakeCopyPoint(
+                    new SnapshotCommand.TakeCopyPoint(
                             volume(), random.nextInt(4), new CopyPointKey.Closed(sealed()));
             case 65 ->
-                    new Command.CreateReplicatedVolume(command(random.nextInt(2) == 0 ? 10 : 61));
+                    ((VolumeCommand.CreateVolume) command(random.nextInt(2) == 0 ? 10 : 61)).with(Durability.REPLICATED);
             case 66 -> reconfigure(new Change.LeadAlone());
             case 67 ->
-                    new Command.StartJob(
+                    new JobCommand.StartJob(
                             new JobKind.MovePool(
                                     volume(),
                                     1 + random.nextInt(3),
@@ -265,15 +273,15 @@ public final class Samples {
                                     random.nextInt(4)),
                             stamp());
             case 68 ->
-                    new Command.FreezeForMove(
+                    new JobCommand.FreezeForMove(
                             job(),
                             random.nextInt(4),
                             new CopyPointKey.Closed(sealed()),
                             random.nextInt(2) == 0);
-            case 69 -> new Command.FinishLayer(job(), pg(), layer());
+            case 69 -> new JobCommand.FinishLayer(job(), pg(), layer());
             case 70 -> {
-                var plain = (Command.CreatePool) command(4);
-                yield new Command.CreatePool(
+                var plain = (ClusterCommand.CreatePool) command(4);
+                yield new ClusterCommand.CreatePool(
                         plain.name(),
                         plain.replicas(),
                         plain.inSyncMin(),
@@ -281,65 +289,64 @@ public final class Samples {
                         plain.groups());
             }
             case 71 ->
-                    new Command.CompressPool(
+                    new ClusterCommand.CompressPool(
                             random.nextInt(3), Compression.values()[random.nextInt(2)]);
-            case 72 -> new Command.DeletePool(random.nextInt(3));
-            case 73 -> new Command.HardenVolume(volume(), random.nextInt(4));
-            case 76 -> new Command.MapToEveryHost(volume(), random.nextInt(5) - 1);
-            case 77 -> new Command.UnmapFromEveryHost(volume());
-            case 79 -> new Command.SetNqn("iqn." + name(), "nqn." + name(), random.nextInt(4) != 0);
+            case 72 -> new ClusterCommand.DeletePool(random.nextInt(3));
+            case 73 -> new VolumeCommand.HardenVolume(volume(), random.nextInt(4));
+            case 76 -> new HostCommand.MapToEveryHost(volume(), random.nextInt(5) - 1);
+            case 77 -> new HostCommand.UnmapFromEveryHost(volume());
+            case 79 -> new HostCommand.SetNqn("iqn." + name(), "nqn." + name(), random.nextInt(4) != 0);
             case 80 ->
-                    new Command.CreateForEveryHost(
-                            command(List.of(10, 45, 61, 65).get(random.nextInt(4))));
+                    forEveryHost(command(List.of(10, 45, 61, 65).get(random.nextInt(4))));
             case 81 ->
-                    new Command.CreateToken(
+                    new AccessCommand.CreateToken(
                             new ApiToken(
                                     name(),
                                     Role.values()[random.nextInt(3)],
                                     fingerprint(),
                                     1000,
                                     random.nextInt(2) * 2000L));
-            case 82 -> new Command.RevokeToken(name());
+            case 82 -> new AccessCommand.RevokeToken(name());
             case 83 ->
-                    new Command.SetNodeKey(
+                    new AccessCommand.SetNodeKey(
                             node(), random.nextInt(2) == 0 ? "" : fingerprint(), fingerprint());
-            case 84 -> new Command.Administer(requestWithToken(), command(81));
-            case 85 -> new Command.ConcludeRequest(requestWithToken(), 204, "");
+            case 84 -> new AccessCommand.Administer(requestWithToken(), command(81));
+            case 85 -> new AccessCommand.ConcludeRequest(requestWithToken(), 204, "");
             case 86 ->
-                    new Command.SetNvmeKeys(
+                    new HostCommand.SetNvmeKeys(
                             "iqn." + name(),
                             random.nextInt(2) == 0 ? SealedNvmeKeys.NONE : nvmeKeys(),
                             nvmeKeys());
-            case 87 -> new Command.ClaimControllerRange(node());
+            case 87 -> new ClusterCommand.ClaimControllerRange(node());
             case 88 ->
-                    new Command.MuteHealth(
+                    new HealthCommand.MuteHealth(
                             new HealthMute("NODE_DOWN", name(), random.nextInt(4)), 1);
             case 89 ->
-                    new Command.Announce(
+                    new ClusterCommand.Announce(
                             command(1 + 77 * random.nextInt(2)),
                             new Build("0.1.0+" + random.nextInt(3), 1, 1));
-            case 90 -> new Command.FinalizeUpgrade(random.nextInt(3));
-            case 91 -> new Command.ReleaseVolumes(List.of(volume(), volume()));
-            case 92 -> new Command.FinishRecovery();
-            case 78 -> new Command.ReturnNode(((Command.RegisterNode) command(1)).node());
+            case 90 -> new ClusterCommand.FinalizeUpgrade(random.nextInt(3));
+            case 91 -> new ClusterCommand.ReleaseVolumes(List.of(volume(), volume()));
+            case 92 -> new ClusterCommand.FinishRecovery();
+            case 78 -> new ClusterCommand.ReturnNode(((ClusterCommand.RegisterNode) command(1)).node());
             case 75 ->
                     random.nextInt(2) == 0
-                            ? new Command.ChangeSnapshot(
+                            ? new SnapshotCommand.ChangeSnapshot(
                                     volume(), layer(), Optional.of(name()), Optional.empty())
-                            : new Command.ChangeSnapshot(
+                            : new SnapshotCommand.ChangeSnapshot(
                                     volume(),
                                     layer(),
                                     Optional.empty(),
                                     Optional.of(random.nextInt(2) == 0));
             case 74 ->
-                    new Command.AgeTrash(
+                    new VolumeCommand.AgeTrash(
                             List.of(
-                                    new Command.AgeTrash.Part(
+                                    new VolumeCommand.AgeTrash.Part(
                                             volume(),
                                             random.nextInt(9),
                                             Duration.ofDays(7).toMillis(),
                                             random.nextInt(1000))));
-            default -> new Command.UnmapVolume("iqn." + name(), volume());
+            default -> new HostCommand.UnmapVolume("iqn." + name(), volume());
         };
     }
 
@@ -438,7 +445,7 @@ public final class Samples {
     }
 
     private Command reconfigure(Change change) {
-        return new Command.ReconfigureGroup(pg(), random.nextInt(4), process(), change);
+        return new ClusterCommand.ReconfigureGroup(pg(), random.nextInt(4), process(), change);
     }
 
     private NodeId node() {
@@ -477,4 +484,6 @@ public final class Samples {
         return List.of("a", "b", "", "spaced name", "\u00e9", "x".repeat(64))
                 .get(Math.max(0, random.nextInt(12) - 6));
     }
+
+private static Command forEveryHost(Command creation) { return creation instanceof VolumeCommand.CreateVolume volume ? volume.forEveryHost(true) : new SnapshotCommand.CreateForEveryHost(creation); }
 }

@@ -19,38 +19,48 @@ import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
-import io.ashlar.metadata.command.AdminRequest;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.ControlStateMachine.Result;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.ApiToken;
-import io.ashlar.metadata.state.AuditEntry;
-import io.ashlar.metadata.state.ClusterEvent;
-import io.ashlar.metadata.state.ClusterSettings;
-import io.ashlar.metadata.state.Compression;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.AdminRequest;
+import io.ashlar.metadata.access.ApiToken;
+import io.ashlar.metadata.access.AuditEntry;
+import io.ashlar.metadata.access.DoneRequest;
+import io.ashlar.metadata.access.Role;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.Compression;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.ScrubMark;
+import io.ashlar.metadata.health.ClusterEvent;
+import io.ashlar.metadata.health.EventLog;
+import io.ashlar.metadata.health.HealthCommand;
+import io.ashlar.metadata.health.HealthMute;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.hosts.MappingMode;
+import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.projects.SettingOwners;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.DoneRequest;
-import io.ashlar.metadata.state.EventLog;
-import io.ashlar.metadata.state.HealthMute;
 import io.ashlar.metadata.state.Hold;
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.metadata.state.MappingMode;
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.ProjectAmounts;
-import io.ashlar.metadata.state.QosLimits;
 import io.ashlar.metadata.state.Recovery;
-import io.ashlar.metadata.state.Role;
-import io.ashlar.metadata.state.ScrubMark;
-import io.ashlar.metadata.state.SettingOwners;
-import io.ashlar.metadata.state.SnapshotSchedule;
-import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.metadata.state.VolumeTraits;
-import io.ashlar.metadata.state.VolumeTraits.Trashed;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeTraits;
+import io.ashlar.metadata.volumes.VolumeTraits.Trashed;
 import io.ashlar.metadata.wire.SessionImage.Session;
 import io.ashlar.metadata.wire.SnapshotCodec.Snapshot;
 import java.time.Duration;
@@ -159,10 +169,10 @@ final class SnapshotHistory {
     }
 
     /** A volume of a mebibyte beside the first one. */
-    private static Command.CreateVolume volume(Snapshot snapshot, String name) {
+    private static VolumeCommand.CreateVolume volume(Snapshot snapshot, String name) {
         VolumeRecord like = firstVolume(snapshot);
         String pool = snapshot.state().pools().get(like.pool()).name();
-        return new Command.CreateVolume(name, pool, 1 << 20, 1 << 20, 512, 0, like.owner(), -1);
+        return new VolumeCommand.CreateVolume(name, pool, 1 << 20, 1 << 20, 512, 0, like.owner(), -1);
     }
 
     /** Every volume with a table after many changes; whatever they are, some of all fields. */
@@ -183,7 +193,7 @@ final class SnapshotHistory {
     }
 
     private static Command change(VolumeRecord volume, ReservationChange change) {
-        return new Command.ChangeReservations(volume.id(), volume.accessEpoch(), change);
+        return new VolumeCommand.ChangeReservations(volume.id(), volume.accessEpoch(), change);
     }
 
     /** Hosts with two secrets, one and none; and settings that no default changes. */
@@ -192,12 +202,12 @@ final class SnapshotHistory {
         Optional<Secret> two = Optional.of(Secret.of("abcdefghijklmnop"));
         return after(
                 snapshot,
-                new Command.CreateHost("mutual"),
-                new Command.CreateHost("none"),
-                new Command.CreateHost("one-way"),
-                new Command.SetChap("mutual", Optional.of(new ChapSecrets(one, two))),
-                new Command.SetChap("one-way", Optional.of(new ChapSecrets(one, Optional.empty()))),
-                new Command.ChangeSettings(
+                new HostCommand.CreateHost("mutual"),
+                new HostCommand.CreateHost("none"),
+                new HostCommand.CreateHost("one-way"),
+                new HostCommand.SetChap("mutual", Optional.of(new ChapSecrets(one, two))),
+                new HostCommand.SetChap("one-way", Optional.of(new ChapSecrets(one, Optional.empty()))),
+                new JobCommand.ChangeSettings(
                         snapshot.state().settings(),
                         new ClusterSettings(Duration.ofMinutes(7), 5, false, 2 << 20, 1L << 30)));
     }
@@ -205,7 +215,7 @@ final class SnapshotHistory {
     private static Snapshot withExplicitAlua(Snapshot snapshot) {
         ClusterSettings settings = snapshot.state().settings();
         return after(
-                snapshot, new Command.ChangeSettings(settings, settings.withExplicitAlua(true)));
+                snapshot, new JobCommand.ChangeSettings(settings, settings.withExplicitAlua(true)));
     }
 
     /** A host with a mapping of its own and one through its group. */
@@ -217,21 +227,21 @@ final class SnapshotHistory {
                         .toList();
         return after(
                 snapshot,
-                new Command.CreateHostGroup("group"),
-                new Command.JoinHostGroup("group", "mutual"),
-                new Command.JoinHostGroup("group", "none"),
-                new Command.MapVolumeToGroup("group", volumes.get(0), 300),
-                new Command.MapVolume(new Mapping("none", volumes.get(1), 301)));
+                new HostCommand.CreateHostGroup("group"),
+                new HostCommand.JoinHostGroup("group", "mutual"),
+                new HostCommand.JoinHostGroup("group", "none"),
+                new HostCommand.MapVolumeToGroup("group", volumes.get(0), 300),
+                new HostCommand.MapVolume(new Mapping("none", volumes.get(1), 301)));
     }
 
     /** One that is answered, one that is not yet, and one without a key. */
     private static Snapshot withRequests(Snapshot snapshot) {
         return after(
                 snapshot,
-                new Command.Administer(request("one"), new Command.CreateHost("h1")),
-                new Command.ConcludeRequest(request("one"), 201, "{\"name\":\"h1\"}"),
-                new Command.Administer(request("two"), new Command.CreateHost("h2")),
-                new Command.Administer(request(""), new Command.CreateHost("h3")));
+                new AccessCommand.Administer(request("one"), new HostCommand.CreateHost("h1")),
+                new AccessCommand.ConcludeRequest(request("one"), 201, "{\"name\":\"h1\"}"),
+                new AccessCommand.Administer(request("two"), new HostCommand.CreateHost("h2")),
+                new AccessCommand.Administer(request(""), new HostCommand.CreateHost("h3")));
     }
 
     private static AdminRequest request(String key) {
@@ -246,13 +256,13 @@ final class SnapshotHistory {
         return withoutKeptMappings(
                 after(
                         snapshot,
-                        new Command.ChangeSettings(
+                        new JobCommand.ChangeSettings(
                                 settings, settings.withTrash(Duration.ofDays(2))),
-                        new Command.LabelVolume(
+                        new VolumeCommand.LabelVolume(
                                 volumes.get(0).id(),
                                 new TreeMap<>(Map.of("tier", "gold", "empty", "")),
                                 new TreeSet<>()),
-                        new Command.TrashVolume(
+                        new VolumeCommand.TrashVolume(
                                 volumes.get(1).id(), volumes.get(1).accessEpoch(), 1_000)));
     }
 
@@ -281,31 +291,31 @@ final class SnapshotHistory {
     /** A clone of a volume that was rolled back, and a protected snapshot. */
     private static Snapshot withSnapshots(Snapshot snapshot) {
         VolumeRecord volume = firstVolume(snapshot);
-        List<Command.TakeSnapshots.Part> parts =
-                List.of(new Command.TakeSnapshots.Part(volume.id(), volume.accessEpoch()));
+        List<SnapshotCommand.TakeSnapshots.Part> parts =
+                List.of(new SnapshotCommand.TakeSnapshots.Part(volume.id(), volume.accessEpoch()));
         return after(
                 snapshot,
-                new Command.TakeSnapshots(parts, "first", 5),
-                new Command.TakeSnapshots(parts, "second", 6),
-                new Command.RollBack(volume.id(), volume.accessEpoch(), 1, "safe", 7),
-                new Command.ChangeSnapshot(volume.id(), 2, "renamed", true),
-                new Command.CloneVolume("clone", volume.id(), 3, volume.owner(), -1));
+                new SnapshotCommand.TakeSnapshots(parts, "first", 5),
+                new SnapshotCommand.TakeSnapshots(parts, "second", 6),
+                new SnapshotCommand.RollBack(volume.id(), volume.accessEpoch(), 1, "safe", 7),
+                new SnapshotCommand.ChangeSnapshot(volume.id(), 2, "renamed", true),
+                new SnapshotCommand.CloneVolume("clone", volume.id(), 3, volume.owner(), -1));
     }
 
     private static Snapshot withLimits(Snapshot snapshot) {
         ControlState state = snapshot.state();
         return after(
                 snapshot,
-                new Command.LimitVolume(
+                new VolumeCommand.LimitVolume(
                         state.volumes().lastKey(), new QosLimits(1_000, 100 << 20, 5)),
-                new Command.LimitPool(state.pools().lastKey(), new QosLimits(0, 1L << 30, 0)));
+                new ClusterCommand.LimitPool(state.pools().lastKey(), new QosLimits(0, 1L << 30, 0)));
     }
 
     private static Snapshot withSchedules(Snapshot snapshot) {
         TreeSet<VolumeId> volumes = new TreeSet<>(List.of(firstVolume(snapshot).id()));
         return after(
                 snapshot,
-                new Command.SetSchedule(
+                new SnapshotCommand.SetSchedule(
                         new SnapshotSchedule("hourly", volumes, 3_600, 60, 24, 3_660_000)));
     }
 
@@ -315,9 +325,9 @@ final class SnapshotHistory {
         CopyPointKey key = new CopyPointKey.Clear(Secret.of("k".repeat(32)));
         return after(
                 snapshot,
-                new Command.TakeCopyPoint(volume.id(), volume.accessEpoch(), key),
-                new Command.TakeCopyPoint(volume.id(), volume.accessEpoch(), key),
-                new Command.EndCopyPoint(volume.id(), volume.layer(), false));
+                new SnapshotCommand.TakeCopyPoint(volume.id(), volume.accessEpoch(), key),
+                new SnapshotCommand.TakeCopyPoint(volume.id(), volume.accessEpoch(), key),
+                new SnapshotCommand.EndCopyPoint(volume.id(), volume.layer(), false));
     }
 
     /** One that is done, and another that is under way. */
@@ -328,11 +338,11 @@ final class SnapshotHistory {
         UUID two = new UUID(9, 2);
         return after(
                 snapshot,
-                new Command.BeginImport(volume.id(), epoch, one, 0),
-                new Command.NoteImport(volume.id(), one, true, 4096),
-                new Command.FinishImport(volume.id(), epoch, one, "there", two, 8),
-                new Command.BeginImport(volume.id(), epoch, two, 1),
-                new Command.NoteImport(volume.id(), two, false, 8192));
+                new VolumeCommand.BeginImport(volume.id(), epoch, one, 0),
+                new VolumeCommand.NoteImport(volume.id(), one, true, 4096),
+                new VolumeCommand.FinishImport(volume.id(), epoch, one, "there", two, 8),
+                new VolumeCommand.BeginImport(volume.id(), epoch, two, 1),
+                new VolumeCommand.NoteImport(volume.id(), two, false, 8192));
     }
 
     /** A host whose secrets are sealed, and an encrypted volume. */
@@ -340,8 +350,8 @@ final class SnapshotHistory {
         Sealed sealed = new Sealed(new KeyId(-7), Payload.of(new byte[] {1, 2, 3}));
         return after(
                 snapshot,
-                new Command.SealChap("none", new SealedChap(sealed, Optional.of(sealed))),
-                new Command.CreateEncryptedVolume(volume(snapshot, "encrypted"), sealed));
+                new HostCommand.SealChap("none", new SealedChap(sealed, Optional.of(sealed))),
+                volume(snapshot, "encrypted").encrypted(sealed));
     }
 
     /** One that was made smaller, and has a snapshot of what it showed before. */
@@ -349,8 +359,8 @@ final class SnapshotHistory {
         VolumeRecord volume = lastVolume(snapshot);
         return after(
                 snapshot,
-                new Command.GrowVolume(volume.id(), volume.bytes(), 1 << 30),
-                new Command.ShrinkVolume(
+                new VolumeCommand.GrowVolume(volume.id(), volume.bytes(), 1 << 30),
+                new VolumeCommand.ShrinkVolume(
                         volume.id(), volume.accessEpoch(), 1 << 30, 5 * 4096, "larger", 9));
     }
 
@@ -359,18 +369,18 @@ final class SnapshotHistory {
         Sealed sealed = new Sealed(new KeyId(-7), Payload.of(new byte[] {4, 5, 6}));
         return after(
                 snapshot,
-                new Command.TakeCopyPoint(
+                new SnapshotCommand.TakeCopyPoint(
                         volume.id(), volume.accessEpoch(), new CopyPointKey.Closed(sealed)));
     }
 
     private static Snapshot withReplicated(Snapshot snapshot) {
-        return after(snapshot, new Command.CreateReplicatedVolume(volume(snapshot, "replicated")));
+        return after(snapshot, volume(snapshot, "replicated").with(Durability.REPLICATED));
     }
 
     private static Snapshot withCompression(Snapshot snapshot) {
         return after(
                 snapshot,
-                new Command.CompressPool(snapshot.state().pools().firstKey(), Compression.LZ4));
+                new ClusterCommand.CompressPool(snapshot.state().pools().firstKey(), Compression.LZ4));
     }
 
     /** One volume that is protected, and one that was. */
@@ -390,8 +400,8 @@ final class SnapshotHistory {
         PgConfig like = snapshot.state().placementGroups().firstEntry().getValue();
         return after(
                 snapshot,
-                new Command.CreatePool("gone", 3, 1, List.of(like.placement())),
-                new Command.DeletePool(id));
+                new ClusterCommand.CreatePool("gone", 3, 1, List.of(like.placement())),
+                new ClusterCommand.DeletePool(id));
     }
 
     /** A day has passed for the volume in the trash, and another one was seen by a host. */
@@ -406,11 +416,11 @@ final class SnapshotHistory {
         VolumeRecord last = lastVolume(snapshot);
         return after(
                 snapshot,
-                new Command.AgeTrash(
-                        List.of(new Command.AgeTrash.Part(volume.id(), 1_000, left, left - day))),
-                new Command.MapVolume(new Mapping("one-way", last.id(), 400)),
-                new Command.MapVolumeToGroup("group", last.id(), 401),
-                new Command.TrashVolume(last.id(), last.accessEpoch(), 2_000));
+                new VolumeCommand.AgeTrash(
+                        List.of(new VolumeCommand.AgeTrash.Part(volume.id(), 1_000, left, left - day))),
+                new HostCommand.MapVolume(new Mapping("one-way", last.id(), 400)),
+                new HostCommand.MapVolumeToGroup("group", last.id(), 401),
+                new VolumeCommand.TrashVolume(last.id(), last.accessEpoch(), 2_000));
     }
 
     /** A node that serves it, and a host that is known by two names. */
@@ -422,32 +432,32 @@ final class SnapshotHistory {
         var token = new ApiToken("ci", Role.OPERATOR, "c".repeat(64), 1000, 2000);
         return after(
                 snapshot,
-                new Command.Administer(request, new Command.CreateToken(token)),
-                new Command.SetNodeKey(node, "", "a".repeat(64)),
-                new Command.SetNodeKey(node, "a".repeat(64), "b".repeat(64)));
+                new AccessCommand.Administer(request, new AccessCommand.CreateToken(token)),
+                new AccessCommand.SetNodeKey(node, "", "a".repeat(64)),
+                new AccessCommand.SetNodeKey(node, "a".repeat(64), "b".repeat(64)));
     }
 
     private static Snapshot withPortals(Snapshot snapshot) {
         NodeRecord node = snapshot.state().nodes().firstEntry().getValue();
         List<String> iscsi = List.of("192.0.2.1:3260", "[2001:db8::1]:3260");
         List<String> nvme = List.of("192.0.2.1:4420", "[2001:db8::1]:4420");
-        return after(snapshot, new Command.RegisterNode(node.withPortals(iscsi, nvme)));
+        return after(snapshot, new ClusterCommand.RegisterNode(node.withPortals(iscsi, nvme)));
     }
 
     private static Snapshot withNvme(Snapshot snapshot) {
         NodeRecord node = snapshot.state().nodes().firstEntry().getValue();
         return after(
                 snapshot,
-                new Command.RegisterNode(node.withNvme("192.0.2.1:4420")),
-                new Command.SetNqn("one-way", "nqn.2014-08.org.example:one", true),
-                new Command.SetNqn("one-way", "nqn.2014-08.org.example:two", true));
+                new ClusterCommand.RegisterNode(node.withNvme("192.0.2.1:4420")),
+                new HostCommand.SetNqn("one-way", "nqn.2014-08.org.example:one", true),
+                new HostCommand.SetNqn("one-way", "nqn.2014-08.org.example:two", true));
     }
 
     private static Snapshot withMutes(Snapshot snapshot) {
         return after(
                 snapshot,
-                new Command.MuteHealth(new HealthMute("CLUSTER_OPEN", "", 2000), 1000),
-                new Command.MuteHealth(new HealthMute("NODE_DOWN", "node/2", 3000), 1000));
+                new HealthCommand.MuteHealth(new HealthMute("CLUSTER_OPEN", "", 2000), 1000),
+                new HealthCommand.MuteHealth(new HealthMute("NODE_DOWN", "node/2", 3000), 1000));
     }
 
     /** A host with all three keys, and a node that has claimed controller ids. */
@@ -456,15 +466,15 @@ final class SnapshotHistory {
         NodeRecord node = Fixture.node(64, 1, "rack", 0).withNvme("192.0.2.64:4420");
         return after(
                 snapshot,
-                new Command.SetNvmeKeys(
+                new HostCommand.SetNvmeKeys(
                         "one-way", SealedNvmeKeys.NONE, new SealedNvmeKeys(key, key, key)),
-                new Command.RegisterNode(node),
-                new Command.ClaimControllerRange(node.id()));
+                new ClusterCommand.RegisterNode(node),
+                new ClusterCommand.ClaimControllerRange(node.id()));
     }
 
     private static Snapshot withBuilds(Snapshot snapshot) {
-        Command registration = new Command.RegisterNode(Fixture.node(65, 1, "rack", 0));
-        return after(snapshot, new Command.Announce(registration, new Build("0.2.0+1", 1, 2)));
+        Command registration = new ClusterCommand.RegisterNode(Fixture.node(65, 1, "rack", 0));
+        return after(snapshot, new ClusterCommand.Announce(registration, new Build("0.2.0+1", 1, 2)));
     }
 
     /** Format version 3, and a value in each field that it adds. */
@@ -530,7 +540,7 @@ final class SnapshotHistory {
         var token = new ApiToken("child", Role.VIEWER, "d".repeat(64), 1500, 0, "ci");
         return after(
                 new Snapshot(state, snapshot.sessions()),
-                new Command.IssueToken(token, "c".repeat(64)));
+                new AccessCommand.IssueToken(token, "c".repeat(64)));
     }
 
     private static ControlState withVolumeExtras(ControlState state) {
@@ -543,12 +553,12 @@ final class SnapshotHistory {
         return after(
                         new Snapshot(
                                 state.withVolume(volume), new SessionImage(0, new TreeMap<>())),
-                        new Command.LabelSnapshot(
+                        new SnapshotCommand.LabelSnapshot(
                                 volume.id(),
                                 volume.layers().snapshots().firstKey(),
                                 new TreeMap<>(Map.of("app", "db")),
                                 new TreeSet<>()),
-                        new Command.DeferVolumeDeletion(volume.id(), volume.accessEpoch(), 1000))
+                        new VolumeCommand.DeferVolumeDeletion(volume.id(), volume.accessEpoch(), 1000))
                 .state();
     }
 
@@ -560,9 +570,9 @@ final class SnapshotHistory {
         ProcessId owner = Fixture.node(65, 1, "rack", 0).process();
         return after(
                         new Snapshot(state, new SessionImage(0, new TreeMap<>())),
-                        new Command.CreateProject("acme", new ProjectAmounts(1L << 40, 2, 3, 4)),
-                        new Command.InProject("acme", new Command.CreateHost(host.name())),
-                        new Command.CreateVolume(
+                        new ProjectCommand.CreateProject("acme", new ProjectAmounts(1L << 40, 2, 3, 4)),
+                        new ProjectCommand.InProject("acme", new HostCommand.CreateHost(host.name())),
+                        new VolumeCommand.CreateVolume(
                                 "acme:db",
                                 state.pools().firstEntry().getValue().name(),
                                 4096,
@@ -571,13 +581,13 @@ final class SnapshotHistory {
                                 0,
                                 owner,
                                 -1),
-                        new Command.MapWithMode(host, volume, 100, mode, false),
-                        new Command.UnmapVolume(host.name(), volume),
-                        new Command.MapWithMode(host, volume, 101, mode, false),
-                        Command.TakeSnapshots.at(new TreeMap<>(Map.of(volume, 1L)), "s", 1000),
-                        new Command.MapSnapshot(
-                                new Command.MapWithMode(host, volume, 102, mode, false), 1, owner),
-                        new Command.FenceHost(host.name(), true))
+                        new HostCommand.MapWithMode(host, volume, 100, mode, false),
+                        new HostCommand.UnmapVolume(host.name(), volume),
+                        new HostCommand.MapWithMode(host, volume, 101, mode, false),
+                        SnapshotCommand.TakeSnapshots.at(new TreeMap<>(Map.of(volume, 1L)), "s", 1000),
+                        new SnapshotCommand.MapSnapshot(
+                                new HostCommand.MapWithMode(host, volume, 102, mode, false), 1, owner),
+                        new HostCommand.FenceHost(host.name(), true))
                 .state();
     }
 
@@ -586,12 +596,12 @@ final class SnapshotHistory {
         String pool = state.pools().firstEntry().getValue().name();
         ProcessId owner = Fixture.node(65, 1, "rack", 0).process();
         var creation =
-                new Command.CreateVolume(
+                new VolumeCommand.CreateVolume(
                         "restored", pool, 4096, model.chunkBytes(), 512, 0, owner, -1);
         return after(
                         new Snapshot(state, new SessionImage(0, new TreeMap<>())),
-                        new Command.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty()),
-                        new Command.CreateWithBase(creation, BackupSamples.BASE, Fixture.STAMP),
+                        new BackupCommand.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty()),
+                        new BackupCommand.CreateWithBase(creation, BackupSamples.BASE, Fixture.STAMP),
                         BackupSamples.policy(new VolumeId(state.nextVolumeId())),
                         BackupSamples.status(state.index() + 3))
                 .state();
@@ -604,8 +614,8 @@ final class SnapshotHistory {
                                 new Snapshot(
                                         state.withRecovery(Recovery.NONE),
                                         new SessionImage(0, new TreeMap<>())),
-                                new Command.SplitPool(pool.id(), 2 * pool.pgCount()),
-                                new Command.SetReplicas(pool.id(), 5, 5))
+                                new ClusterCommand.SplitPool(pool.id(), 2 * pool.pgCount()),
+                                new ClusterCommand.SetReplicas(pool.id(), 5, 5))
                         .state();
         return split.withRecovery(state.recovery());
     }

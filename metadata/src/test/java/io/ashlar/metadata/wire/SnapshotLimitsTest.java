@@ -1,22 +1,24 @@
 package io.ashlar.metadata.wire;
 
-import static io.ashlar.metadata.command.Tenants.GIB;
-import static io.ashlar.metadata.command.Tenants.request;
-import static io.ashlar.metadata.command.Tenants.volume;
+import static io.ashlar.metadata.machine.Tenants.GIB;
+import static io.ashlar.metadata.machine.Tenants.request;
+import static io.ashlar.metadata.machine.Tenants.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.command.Tenants;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.HostRecord;
+import io.ashlar.metadata.machine.Tenants;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.HostRecord;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeLayers;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeLayers;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.wire.SnapshotCodec.Snapshot;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -35,8 +37,8 @@ class SnapshotLimitsTest {
         var tenants = new Tenants(1);
         for (int step = 0; step <= Limits.STEPS_PER_REQUEST_MAX; step++) {
             tenants.cluster.applied(
-                    new Command.Administer(
-                            request("root", "k", step), new Command.CreateHost("h")));
+                    new AccessCommand.Administer(
+                            request("root", "k", step), new HostCommand.CreateHost("h")));
         }
         Tenants.assertRoundTrip(tenants.state());
     }
@@ -53,7 +55,7 @@ class SnapshotLimitsTest {
     private static void assertRejectionRoundTrip(int format, String text) {
         var tenants = new Tenants(format);
         VolumeId volume = tenants.created(volume("db", GIB));
-        Outcome outcome = tenants.cluster.apply(new Command.RenameVolume(volume, text, "other"));
+        Outcome outcome = tenants.cluster.apply(new VolumeCommand.RenameVolume(volume, text, "other"));
         assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
         var session = new SessionImage.Session(1, 1, new TreeMap<>(Map.of(1L, outcome)));
         var snapshot =

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire;
 
-import static io.ashlar.metadata.command.Tenants.GIB;
-import static io.ashlar.metadata.command.Tenants.snapshot;
-import static io.ashlar.metadata.command.Tenants.volume;
+import static io.ashlar.metadata.machine.Tenants.GIB;
+import static io.ashlar.metadata.machine.Tenants.snapshot;
+import static io.ashlar.metadata.machine.Tenants.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.Secret;
@@ -11,23 +11,32 @@ import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationVerdict;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Fixture;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.command.Tenants;
-import io.ashlar.metadata.state.Access;
-import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.access.Access;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.ApiToken;
+import io.ashlar.metadata.access.Role;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.ExternalBase;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.health.HealthCommand;
+import io.ashlar.metadata.health.HealthMute;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.HostRecord;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.machine.Tenants;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorPeer;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ExternalBase;
-import io.ashlar.metadata.state.HealthMute;
-import io.ashlar.metadata.state.HostRecord;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.Mirror;
-import io.ashlar.metadata.state.MirrorPeer;
-import io.ashlar.metadata.state.Role;
-import io.ashlar.metadata.state.SnapshotSchedule;
-import io.ashlar.metadata.state.SortedMaps;
-import io.ashlar.metadata.state.VolumeTotals.Sum;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeTotals.Sum;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +100,7 @@ class StateLimitsIT {
                 1,
                 total(Sum.COPY_POINTS),
                 project ->
-                        new Command.TakeCopyPoint(
+                        new SnapshotCommand.TakeCopyPoint(
                                 volumeFor(project, Limits.COPY_POINTS_PER_VOLUME_MAX), 1, key));
     }
 
@@ -111,7 +120,7 @@ class StateLimitsIT {
             VolumeId volume = newVolume("acme");
             cluster.applied(register(volume));
             cluster.applied(
-                    new Command.ChangeReservations(
+                    new VolumeCommand.ChangeReservations(
                             volume, 1, new ReservationChange.Clear(new Nexus("iqn.a", 1), 7)));
             assertThat(cluster.state().volumes().get(volume).reservations().notices()).isNotEmpty();
             most = Math.max(most, total(Sum.NOTICES).applyAsLong(cluster.state()));
@@ -126,7 +135,7 @@ class StateLimitsIT {
                 Limits.VOLUME_DETAIL_BYTES_MAX,
                 5000,
                 total(Sum.DETAIL_BYTES),
-                project -> new Command.CreateLabeled(volume(name(project), GIB), LONGEST_LABELS));
+                project -> volume(name(project), GIB).labeled(LONGEST_LABELS));
     }
 
     @Test
@@ -134,7 +143,7 @@ class StateLimitsIT {
         var old = new Tenants(1);
         for (int i = 0; i < Limits.VOLUMES_MAX; i++) {
             old.cluster.applied(
-                    new Command.LabelVolume(
+                    new VolumeCommand.LabelVolume(
                             old.created(volume("v" + i, GIB)), LONGEST_LABELS, new TreeSet<>()));
         }
         Tenants.assertRoundTrip(old.state());
@@ -148,7 +157,7 @@ class StateLimitsIT {
                 state -> state.hosts().size(),
                 project -> {
                     addHosts(project, Limits.HOSTS_MAX, 0);
-                    return Tenants.of(project, new Command.CreateHost(name("")));
+                    return Tenants.of(project, new HostCommand.CreateHost(name("")));
                 });
     }
 
@@ -160,7 +169,7 @@ class StateLimitsIT {
                 state -> state.nqns().size(),
                 project -> {
                     addHosts(project, Limits.NQNS_MAX, Limits.NQNS_PER_HOST_MAX);
-                    return new Command.SetNqn(newHost(project), "nqn." + name(""), true);
+                    return new HostCommand.SetNqn(newHost(project), "nqn." + name(""), true);
                 });
     }
 
@@ -185,7 +194,7 @@ class StateLimitsIT {
                                     == 128) {
                         groups.put(project, fullGroup(project));
                     }
-                    return new Command.MapVolumeToGroup(
+                    return new HostCommand.MapVolumeToGroup(
                             groups.get(project), newVolume(project), -1);
                 });
     }
@@ -202,9 +211,9 @@ class StateLimitsIT {
                 () -> {
                     String group = "g" + joined[0] / hosts.size();
                     if (joined[0] % hosts.size() == 0) {
-                        cluster.applied(new Command.CreateHostGroup(group));
+                        cluster.applied(new HostCommand.CreateHostGroup(group));
                     }
-                    return new Command.JoinHostGroup(group, hosts.get(joined[0]++ % hosts.size()));
+                    return new HostCommand.JoinHostGroup(group, hosts.get(joined[0]++ % hosts.size()));
                 });
     }
 
@@ -245,7 +254,7 @@ class StateLimitsIT {
                 1,
                 state -> state.backups().bases().size(),
                 project ->
-                        new Command.CreateWithBase(
+                        new BackupCommand.CreateWithBase(
                                 volume(name(project), GIB),
                                 new ExternalBase.OfNbd("nbd://s/d", 512),
                                 Fixture.STAMP));
@@ -257,27 +266,27 @@ class StateLimitsIT {
         count(
                 Limits.SPANS_MAX,
                 () -> Tenants.clone(name(""), cluster.state().volumes().lastKey(), 0));
-        count(Limits.HOST_GROUPS_MAX, () -> new Command.CreateHostGroup(name("")));
+        count(Limits.HOST_GROUPS_MAX, () -> new HostCommand.CreateHostGroup(name("")));
         count(Limits.SCHEDULES_MAX, () -> schedule(name(""), new TreeSet<>(List.of(volume))));
         count(
                 Limits.PROJECTS_MAX - 2,
-                () -> new Command.CreateProject(name(""), Tenants.UNLIMITED));
+                () -> new ProjectCommand.CreateProject(name(""), Tenants.UNLIMITED));
         count(
                 Access.TOKENS_MAX,
                 () ->
-                        new Command.CreateToken(
+                        new AccessCommand.CreateToken(
                                 new ApiToken(
                                         name(""), Role.VIEWER, "%064x".formatted(nextName), 1, 0)));
         count(
                 Limits.HEALTH_MUTES_MAX,
-                () -> new Command.MuteHealth(new HealthMute("NODE_DOWN", name(""), 9), 1));
+                () -> new HealthCommand.MuteHealth(new HealthMute("NODE_DOWN", name(""), 9), 1));
         count(
                 Limits.POOLS_MAX - 1,
-                () -> new Command.CreatePool(name(""), 3, 2, List.of(cluster.group().placement())));
+                () -> new ClusterCommand.CreatePool(name(""), 3, 2, List.of(cluster.group().placement())));
         count(
                 Limits.NODES_MAX - 3,
                 () ->
-                        new Command.RegisterNode(
+                        new ClusterCommand.RegisterNode(
                                 Fixture.node(cluster.state().nodes().size() + 1, 1, "rack", 1)));
         applyRandomCommands();
     }
@@ -285,16 +294,16 @@ class StateLimitsIT {
     @Test
     void backupsAndMirrors() {
         cluster.applied(
-                new Command.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty()));
-        Command.SetBackupPolicy policy = BackupSamples.policy(newVolume(""));
+                new BackupCommand.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty()));
+        BackupCommand.SetBackupPolicy policy = BackupSamples.policy(newVolume(""));
         count(
                 Limits.BACKUP_POLICIES_MAX,
                 () ->
-                        new Command.SetBackupPolicy(
+                        new BackupCommand.SetBackupPolicy(
                                 name(""), policy.volumes(), policy.settings(), policy.series(), 5));
         MirrorPeer peer =
                 MirrorSamples.book(policy.volumes().first()).peers().firstEntry().getValue();
-        cluster.applied(new Command.SetMirrorPeer(peer, Optional.empty()));
+        cluster.applied(new MirrorCommand.SetMirrorPeer(peer, Optional.empty()));
         count(
                 Limits.MIRRORS_MAX,
                 () -> {
@@ -302,7 +311,7 @@ class StateLimitsIT {
                     while (volumes.size() < Limits.VOLUMES_PER_MIRROR_MAX) {
                         volumes.put(newVolume(""), new UUID(1, nextName));
                     }
-                    return new Command.CreateMirror(
+                    return new MirrorCommand.CreateMirror(
                             name(""),
                             new UUID(2, nextName),
                             peer.name(),
@@ -354,7 +363,7 @@ class StateLimitsIT {
 
     private boolean isAccepted(Command command) {
         return cluster.apply(command) instanceof Outcome.Applied(_, long value)
-                && !(command instanceof Command.ChangeReservations
+                && !(command instanceof VolumeCommand.ChangeReservations
                         && value == ReservationVerdict.NO_ROOM.code());
     }
 
@@ -387,7 +396,7 @@ class StateLimitsIT {
 
     private String newHost(String project) {
         String host = name("");
-        cluster.applied(Tenants.of(project, new Command.CreateHost(host)));
+        cluster.applied(Tenants.of(project, new HostCommand.CreateHost(host)));
         return host;
     }
 
@@ -423,19 +432,19 @@ class StateLimitsIT {
 
     private String fullGroup(String project) {
         String group = name(project);
-        cluster.applied(new Command.CreateHostGroup(group));
+        cluster.applied(new HostCommand.CreateHostGroup(group));
         for (int i = 0; i < Limits.HOSTS_PER_HOST_GROUP_MAX; i++) {
             String host = newHost("");
             if (!project.isEmpty()) {
-                cluster.applied(new Command.AssignHost(project, host, true));
+                cluster.applied(new ProjectCommand.AssignHost(project, host, true));
             }
-            cluster.applied(new Command.JoinHostGroup(group, host));
+            cluster.applied(new HostCommand.JoinHostGroup(group, host));
         }
         return group;
     }
 
     private static Command schedule(String name, SortedSet<VolumeId> volumes) {
-        return new Command.SetSchedule(new SnapshotSchedule(name, volumes, 3600, 0, 1, 0));
+        return new SnapshotCommand.SetSchedule(new SnapshotSchedule(name, volumes, 3600, 0, 1, 0));
     }
 
     /** As many registrations as one command can make. */
@@ -444,7 +453,7 @@ class StateLimitsIT {
                 IntStream.range(0, ReservationChange.Register.OTHERS_MAX)
                         .mapToObj(i -> "iqn.other" + i)
                         .toList();
-        return new Command.ChangeReservations(
+        return new VolumeCommand.ChangeReservations(
                 volume,
                 1,
                 new ReservationChange.Register(new Nexus("iqn.a", 1), false, 0, 7, true, others));

@@ -1,6 +1,6 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.metadata.command.Tenants;
+import io.ashlar.metadata.machine.Tenants;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,8 +2,8 @@ package io.ashlar.node.logging;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Shard;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.PgConfig;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;

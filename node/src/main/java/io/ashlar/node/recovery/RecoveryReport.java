@@ -2,14 +2,14 @@ package io.ashlar.node.recovery;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
-import io.ashlar.metadata.state.AuditEntry;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.Survey;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

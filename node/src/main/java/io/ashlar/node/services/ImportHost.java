@@ -3,7 +3,7 @@ package io.ashlar.node.services;
 import io.ashlar.common.Clock;
 import io.ashlar.common.Shard;
 import io.ashlar.control.core.ImportWriter;
-import io.ashlar.metadata.state.ImportRecord;
+import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.volume.Association;
 import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.AssociationId;

@@ -4,11 +4,11 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.ScrubMark;
+import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.ScrubMark;
 import io.ashlar.replication.ScrubHistory;
 import io.ashlar.replication.ScrubStatus;
 import java.time.Duration;
@@ -126,7 +126,7 @@ public final class ScrubProgress {
         SortedMap<PgId, ScrubMark> changed =
                 changed(metadata.state().jobs().scrubs(), scrubs.get(), wallMillis.getAsLong());
         if (!changed.isEmpty() && !isStopped) {
-            metadata.submit(new Command.NoteScrubs(self, changed), shard, _ -> {});
+            metadata.submit(new ClusterCommand.NoteScrubs(self, changed), shard, _ -> {});
         }
     }
 

@@ -4,12 +4,14 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.Reason;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.ClusterSettings;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.Placement;
 import io.ashlar.node.configuration.NodeConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,14 +104,14 @@ final class ClusterBootstrap {
     private void step(ControlState state) {
         if (state.clusterId().getMostSignificantBits() == 0) {
             LOG.info("founding cluster {}", configuration.cluster());
-            submit(new Command.InitializeCluster(configuration.cluster()));
+            submit(new ClusterCommand.InitializeCluster(configuration.cluster()));
             return;
         }
         if (!hasSettings) {
             // Written even if they equal the defaults, so that the log records them for every
             // version. Rejected if an operator has changed them meanwhile; that change stays.
             submit(
-                    new Command.ChangeSettings(ClusterSettings.VERSION_1, settings),
+                    new JobCommand.ChangeSettings(ClusterSettings.VERSION_1, settings),
                     outcome -> hasSettings = !(outcome instanceof Outcome.Unknown));
             return;
         }
@@ -122,7 +124,7 @@ final class ClusterBootstrap {
         }
         int format = state.versions().newestOfAll(state.nodes().keySet());
         if (!state.isFounded() && format > state.versions().active()) {
-            submit(new Command.FinalizeUpgrade(format));
+            submit(new ClusterCommand.FinalizeUpgrade(format));
             return;
         }
         NodeConfiguration.FirstPool pool = configuration.pool();
@@ -134,7 +136,7 @@ final class ClusterBootstrap {
                 pool.placementGroups(),
                 replicas);
         submit(
-                new Command.CreatePool(
+                new ClusterCommand.CreatePool(
                         POOL,
                         replicas,
                         inSyncMin,

@@ -8,8 +8,8 @@ import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.NodeAdmission;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.Security;
@@ -166,7 +166,7 @@ public final class NodeSecurity {
         }
         isRecordingKey = true;
         metadata.submit(
-                new Command.SetNodeKey(self.node(), "", self.key()),
+                new AccessCommand.SetNodeKey(self.node(), "", self.key()),
                 Runnable::run,
                 outcome -> {
                     if (outcome instanceof Outcome.Rejected rejected) {

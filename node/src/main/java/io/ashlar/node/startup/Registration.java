@@ -4,11 +4,12 @@ import io.ashlar.common.Build;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ControllerRanges;
-import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.exit.OperatorException;
 import java.util.List;
 import java.util.SequencedMap;
@@ -117,7 +118,7 @@ final class Registration {
     }
 
     private void setRdmaPortals(ControlState state) {
-        Command command = new Command.SetRdmaPortals(record.process(), rdmaPortals);
+        Command command = new ClusterCommand.SetRdmaPortals(record.process(), rdmaPortals);
         if (state.versions().active() < command.formatVersion()) {
             if (!hasReportedRdma && state.isFounded()) { // a new cluster finalizes by itself
                 hasReportedRdma = true;
@@ -138,7 +139,7 @@ final class Registration {
         } else if (!submitted) {
             submitted = true;
             metadata.submit(
-                    new Command.ClaimControllerRange(record.id()), shard, _ -> retryLater());
+                    new ClusterCommand.ClaimControllerRange(record.id()), shard, _ -> retryLater());
         }
     }
 
@@ -198,8 +199,8 @@ final class Registration {
         submitted = true;
         boolean isKnown = metadata.state().nodes().containsKey(record.id());
         metadata.submit(
-                new Command.Announce(
-                        isKnown ? new Command.ReturnNode(record) : new Command.RegisterNode(record),
+                new ClusterCommand.Announce(
+                        isKnown ? new ClusterCommand.ReturnNode(record) : new ClusterCommand.RegisterNode(record),
                         Build.CURRENT),
                 shard,
                 this::onOutcome);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ashlar.chunkstore.QueuePolicy;
 import io.ashlar.common.HostPort;
-import io.ashlar.metadata.state.Compression;
+import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

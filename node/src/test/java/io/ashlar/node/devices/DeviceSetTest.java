@@ -13,7 +13,7 @@ import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.control.core.LocalDevice;
-import io.ashlar.metadata.state.Compression;
+import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.Security;
 import io.ashlar.node.exit.OperatorException;

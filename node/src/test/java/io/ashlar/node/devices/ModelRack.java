@@ -8,22 +8,25 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.healing.HealingRules;
 import io.ashlar.metadata.healing.PlacementController;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Planner;
-import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.Versions;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,18 +57,18 @@ final class ModelRack {
 
     /** A new cluster with the default pool and one large volume, once nothing moves any more. */
     ModelRack(int nodes) {
-        apply(new Command.InitializeCluster(new UUID(1, 1)));
+        apply(new ClusterCommand.InitializeCluster(new UUID(1, 1)));
         apply(
-                new Command.ChangeSettings(
+                new JobCommand.ChangeSettings(
                         state.settings(),
                         new ClusterSettings(Duration.ofMinutes(10), 64, true, 1 << 20, 1 << 30)));
         addNodes(nodes);
         apply(
-                new Command.CreatePool(
+                new ClusterCommand.CreatePool(
                         "default", 3, 2, Planner.place(64, 3, state.nodes().values())));
         ProcessId owner = state.nodes().firstEntry().getValue().process();
         apply(
-                new Command.CreateVolume(
+                new VolumeCommand.CreateVolume(
                         "v", "default", 1L << 48, Sizes.CHUNK_BYTES_DEFAULT, 512, 0, owner, -1));
         settle();
     }
@@ -86,7 +89,7 @@ final class ModelRack {
             }
             String address = "node" + id + ":1";
             apply(
-                    new Command.RegisterNode(
+                    new ClusterCommand.RegisterNode(
                             new NodeRecord(
                                     new NodeId(id),
                                     1,
@@ -101,7 +104,7 @@ final class ModelRack {
     }
 
     void setReplicas(int replicas) {
-        apply(new Command.SetReplicas(pool().id(), replicas, replicas - 1));
+        apply(new ClusterCommand.SetReplicas(pool().id(), replicas, replicas - 1));
     }
 
     Pool pool() {
@@ -135,7 +138,7 @@ final class ModelRack {
                 return moved;
             }
             plan.jobs().forEach(this::apply);
-            for (Command.RetargetGroup retarget : plan.retargets()) {
+            for (ClusterCommand.RetargetGroup retarget : plan.retargets()) {
                 apply(retarget);
                 moved += (double) follow(retarget.pg()) / pool().pgCount() / pool().replicas();
             }
@@ -167,7 +170,7 @@ final class ModelRack {
     private void reconfigure(PgId pg, Change change) {
         PgConfig group = state.placementGroups().get(pg);
         apply(
-                new Command.ReconfigureGroup(
+                new ClusterCommand.ReconfigureGroup(
                         pg, group.epoch(), new ProcessId(group.primary(), 1), change));
     }
 

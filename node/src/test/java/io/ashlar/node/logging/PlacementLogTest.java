@@ -3,9 +3,9 @@ package io.ashlar.node.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.node.QueueShard;
 import io.ashlar.testsupport.Fixtures;
 import java.time.Instant;

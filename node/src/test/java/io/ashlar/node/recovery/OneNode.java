@@ -10,9 +10,9 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.control.core.LocalDevice;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.planning.Planner;
-import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.testsupport.FakeMetadata;
@@ -60,10 +60,10 @@ final class OneNode implements AutoCloseable {
             devices.add(RocksChunkDevice.open(config, _ -> false));
         }
         record = Fixtures.node(1, self.incarnation()).withDevices(sizes);
-        metadata.apply(new Command.InitializeCluster(Fixtures.CLUSTER));
-        metadata.apply(new Command.RegisterNode(record));
+        metadata.apply(new ClusterCommand.InitializeCluster(Fixtures.CLUSTER));
+        metadata.apply(new ClusterCommand.RegisterNode(record));
         metadata.apply(
-                new Command.CreatePool("default", 1, 1, Planner.place(1, 1, List.of(record))));
+                new ClusterCommand.CreatePool("default", 1, 1, Planner.place(1, 1, List.of(record))));
     }
 
     List<LocalDevice> localDevices() {

@@ -16,13 +16,14 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.ClusterKeys;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
-import io.ashlar.metadata.state.VolumeLayers;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeLayers;
 import io.ashlar.replication.ExternalImages;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationNode;
@@ -68,7 +69,7 @@ final class RecoveredGroupsTest {
             ChunkDevice device = node.devices.getFirst();
             VolumeId deleted = create(node, "deleted");
             VolumeId db = create(node, "db");
-            metadata.apply(new Command.DeleteVolume(deleted, 1));
+            metadata.apply(new VolumeCommand.DeleteVolume(deleted, 1));
             ControlState saved = metadata.state();
             saved = saved.withVolume(saved.volumes().get(db).with(VolumeLayers.FIRST.opened()));
             append(device, OneNode.GROUP, new ChunkId(deleted, 1, 0));
@@ -127,8 +128,8 @@ final class RecoveredGroupsTest {
                                 == 1); // published some ticks after it began to serve
                 assertThat(layers(stored)).hasSize(4);
 
-                metadata.apply(new Command.ReleaseVolumes(List.of(db)));
-                metadata.apply(new Command.FinishRecovery());
+                metadata.apply(new ClusterCommand.ReleaseVolumes(List.of(db)));
+                metadata.apply(new ClusterCommand.FinishRecovery());
                 // The visible block is merged into the first layer, over the one that it shadowed.
                 await(() -> layers(stored).equals(List.of(new Survey.Layer(db, 1, 0))));
                 groups.stop();
@@ -161,7 +162,7 @@ final class RecoveredGroupsTest {
 
     private VolumeId create(OneNode node, String name) {
         metadata.apply(
-                new Command.CreateVolume(name, "default", 4 << 20, 4 << 20, 512, 0, node.self, -1));
+                new VolumeCommand.CreateVolume(name, "default", 4 << 20, 4 << 20, 512, 0, node.self, -1));
         return metadata.state().volumes().lastKey();
     }
 

@@ -3,7 +3,8 @@ package io.ashlar.node.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.control.tasks.TaskRunner;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.testsupport.FakeMetadata;
@@ -61,7 +62,7 @@ final class StateBackupsTest {
 
                 Files.delete(obstacle);
                 await(() -> isCurrent(bad) && backups.problems().isEmpty());
-                metadata.apply(new Command.CreateHost("iqn.2026-01.example:last"));
+                metadata.apply(new HostCommand.CreateHost("iqn.2026-01.example:last"));
             }
             await(() -> isCurrent(good) && isCurrent(bad));
             assertThat(good.resolve("control-state/node.yaml"))
@@ -97,7 +98,7 @@ final class StateBackupsTest {
 
     @Test
     void backupsArePrivateBoundedAndCheckedWhenRead() throws IOException {
-        metadata.apply(new Command.InitializeCluster(Fixtures.CLUSTER));
+        metadata.apply(new ClusterCommand.InitializeCluster(Fixtures.CLUSTER));
         BackupDirectory disk = new BackupDirectory(root);
         for (int index = 8; index <= 12; index++) {
             var backup = new StateBackup(metadata.state().at(index), 0, 1);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.state.ScrubMark;
+import io.ashlar.metadata.cluster.ScrubMark;
 import io.ashlar.replication.ScrubHistory;
 import io.ashlar.replication.ScrubStatus;
 import java.util.List;

@@ -6,10 +6,12 @@ import io.ashlar.chunkstore.QueuePolicy;
 import io.ashlar.common.Build;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.Compression;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.planning.Planner;
-import io.ashlar.metadata.state.ClusterSettings;
-import io.ashlar.metadata.state.Compression;
 import io.ashlar.node.QueueShard;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.Security;
@@ -58,7 +60,7 @@ class FoundingTest {
     }
 
     private void register(int node) {
-        metadata.apply(new Command.RegisterNode(Fixtures.node(node, 100 + node)));
+        metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(node, 100 + node)));
     }
 
     /** Protects the first placement: it waits for every voter, then spreads over all. */
@@ -104,7 +106,7 @@ class FoundingTest {
         shard.run();
         shard.fireTimers();
         assertThat(metadata.submitted)
-                .contains(new Command.ChangeSettings(ClusterSettings.VERSION_1, later));
+                .contains(new JobCommand.ChangeSettings(ClusterSettings.VERSION_1, later));
         assertThat(metadata.state().settings()).isEqualTo(later);
     }
 
@@ -113,7 +115,7 @@ class FoundingTest {
     void leavesSettingsThatSomebodyHasChanged() {
         ClusterSettings theirs =
                 new ClusterSettings(Duration.ofMinutes(2), 4, true, 1 << 20, 1 << 30);
-        metadata.apply(new Command.ChangeSettings(ClusterSettings.VERSION_1, theirs));
+        metadata.apply(new JobCommand.ChangeSettings(ClusterSettings.VERSION_1, theirs));
         register(1);
         start(1);
         shard.fireTimers();
@@ -137,8 +139,8 @@ class FoundingTest {
     @Test
     void beginsWithTheNewestFormatVersionThatAllVotersSupport() {
         for (int node = 1; node <= 3; node++) {
-            Command registration = new Command.RegisterNode(Fixtures.node(node, 100 + node));
-            metadata.apply(new Command.Announce(registration, new Build("x", 1, 2 + node)));
+            Command registration = new ClusterCommand.RegisterNode(Fixtures.node(node, 100 + node));
+            metadata.apply(new ClusterCommand.Announce(registration, new Build("x", 1, 2 + node)));
         }
         start(3);
         for (int i = 0; i < 4; i++) {

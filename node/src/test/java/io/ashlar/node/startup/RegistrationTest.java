@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.Build;
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControllerRanges;
-import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.QueueShard;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.testsupport.FakeMetadata;
@@ -66,8 +67,8 @@ class RegistrationTest {
     /** Protects the same from a node that was removed while it was down. */
     @Test
     void givesUpWithAReasonWhenItsNodeHasBeenRemoved() {
-        metadata.apply(new Command.RegisterNode(Fixtures.node(1, 100)));
-        metadata.lag(new Command.RemoveNode(new NodeId(1)));
+        metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(1, 100)));
+        metadata.lag(new ClusterCommand.RemoveNode(new NodeId(1)));
         start(Fixtures.CLUSTER);
         assertThat(fatal).hasSize(1);
         assertThat(fatal.getFirst()).hasMessageContaining("node1 was removed from the cluster");
@@ -102,7 +103,7 @@ class RegistrationTest {
     void givesUpWhenAnotherProcessRegistersAsThisNode() {
         start(Fixtures.CLUSTER);
         assertThat(metadata.state().nodes()).hasSize(1);
-        metadata.apply(new Command.RegisterNode(Fixtures.node(1, 202)));
+        metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(1, 202)));
         shard.run();
         assertThat(fatal).hasSize(1);
         assertThat(fatal.getFirst()).hasMessageContaining("another process has registered");
@@ -111,7 +112,7 @@ class RegistrationTest {
     /** Protects against a node of another cluster that was given the wrong voters. */
     @Test
     void givesUpInAnotherCluster() {
-        metadata.apply(new Command.InitializeCluster(new UUID(9, 9)));
+        metadata.apply(new ClusterCommand.InitializeCluster(new UUID(9, 9)));
         start(Fixtures.CLUSTER);
         assertThat(fatal).hasSize(1);
         assertThat(metadata.state().nodes()).isEmpty();
@@ -132,7 +133,7 @@ class RegistrationTest {
         Runnable end = start(Fixtures.CLUSTER);
         end.run();
         shard.run();
-        metadata.apply(new Command.RegisterNode(Fixtures.node(1, 202)));
+        metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(1, 202)));
         shard.run();
         assertThat(fatal).isEmpty();
     }
@@ -141,9 +142,9 @@ class RegistrationTest {
     @Test
     void givesUpWhenTheClusterHasANewerFormatVersion() {
         int newer = Build.CURRENT.newestFormat() + 1;
-        Command registration = new Command.RegisterNode(Fixtures.node(1, 100));
-        metadata.apply(new Command.Announce(registration, new Build("newer", 1, newer)));
-        metadata.apply(new Command.FinalizeUpgrade(newer));
+        Command registration = new ClusterCommand.RegisterNode(Fixtures.node(1, 100));
+        metadata.apply(new ClusterCommand.Announce(registration, new Build("newer", 1, newer)));
+        metadata.apply(new ClusterCommand.FinalizeUpgrade(newer));
         start(Fixtures.CLUSTER);
         assertThat(fatal).hasSize(1);
         assertThat(fatal.getFirst()).hasMessageContaining("uses format version " + newer);
@@ -165,15 +166,15 @@ class RegistrationTest {
                         .start();
         settle();
         assertThat(rdmaPortals()).isEmpty();
-        assertThat(metadata.submitted).noneMatch(Command.SetRdmaPortals.class::isInstance);
+        assertThat(metadata.submitted).noneMatch(ClusterCommand.SetRdmaPortals.class::isInstance);
 
-        metadata.apply(new Command.FinalizeUpgrade(2));
+        metadata.apply(new ClusterCommand.FinalizeUpgrade(2));
         settle();
         assertThat(rdmaPortals()).isEqualTo(portals);
         end.run();
         settle();
         metadata.apply(
-                new Command.Announce(new Command.ReturnNode(Fixtures.node(1, 99)), Build.CURRENT));
+                new ClusterCommand.Announce(new ClusterCommand.ReturnNode(Fixtures.node(1, 99)), Build.CURRENT));
         assertThat(rdmaPortals()).isEqualTo(portals);
 
         start(Fixtures.CLUSTER);

@@ -16,9 +16,10 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.ClusterKeys;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.planning.Planner;
-import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.ExternalImages;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgRules;
@@ -84,18 +85,18 @@ final class SeveralLoopsTest {
      */
     @Test
     void hostsReadWhatTheyWroteWhateverBreaks() {
-        metadata.apply(new Command.InitializeCluster(Fixtures.CLUSTER));
+        metadata.apply(new ClusterCommand.InitializeCluster(Fixtures.CLUSTER));
         List<Node> nodes = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             nodes.add(new Node(id));
         }
         metadata.apply(
-                new Command.CreatePool(
+                new ClusterCommand.CreatePool(
                         "default", 3, 2, Planner.place(16, 3, metadata.state().nodes().values())));
         List<VolumeId> volumes = new ArrayList<>();
         for (Node node : nodes) {
             metadata.submit(
-                    new Command.CreateVolume(
+                    new VolumeCommand.CreateVolume(
                             "of-" + node.self.node(),
                             "default",
                             64 << 20,
@@ -177,7 +178,7 @@ final class SeveralLoopsTest {
             device = RocksChunkDevice.open(config, _ -> false);
             NodeRecord record = Fixtures.node(id, self.incarnation());
             metadata.apply(
-                    new Command.RegisterNode(
+                    new ClusterCommand.RegisterNode(
                             record.withDevices(new LinkedHashMap<>(Map.of(deviceId, 1L << 40)))));
             loops = Shards.create(LOOPS, "loops-" + id, bugs::add);
             others = Shards.create(1, "liveness-" + id, bugs::add);

@@ -2,8 +2,8 @@ package io.ashlar.replication.group;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.replica.Replica;

@@ -6,7 +6,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Striping;
-import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.device.DevicePlacement;

@@ -1,7 +1,7 @@
 package io.ashlar.replication.transport;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.replication.PeerTransport.Lane;
 import java.net.InetSocketAddress;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.SlowComponent;
 import io.netty.buffer.ByteBuf;

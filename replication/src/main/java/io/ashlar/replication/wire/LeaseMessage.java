@@ -3,7 +3,7 @@ package io.ashlar.replication.wire;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;

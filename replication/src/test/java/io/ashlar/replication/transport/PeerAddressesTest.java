@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.replication.PeerTransport.Lane;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package io.ashlar.simulation.workload;
 
 import io.ashlar.common.PgId;
 import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;

@@ -8,16 +8,21 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.ExternalBase;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ExternalBase;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.PoolMoves;
-import io.ashlar.metadata.state.VolumeLayers;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeLayers;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.workload.ModelVolume.Place;
@@ -218,7 +223,7 @@ public final class CloneWorkload {
         } else if (choice < 12) {
             requests.diff(volume);
         } else if (choice < 21) {
-            deleteSnapshot(volume, Command.DeferSnapshotDeletion::new);
+            deleteSnapshot(volume, SnapshotCommand.DeferSnapshotDeletion::new);
         } else if (choice < 26) {
             revert(volume);
         } else if (choice < 29) {
@@ -285,7 +290,7 @@ public final class CloneWorkload {
         switch (random.nextInt(4)) {
             case 0 -> requests.see(volume, somewhere(volume));
             case 1 -> graft(volume);
-            default -> deleteSnapshot(volume, Command.DeferSnapshotDeletion::new);
+            default -> deleteSnapshot(volume, SnapshotCommand.DeferSnapshotDeletion::new);
         }
     }
 
@@ -311,7 +316,7 @@ public final class CloneWorkload {
 
     private Command creation(ProcessId owner, int chunks) {
         var plain =
-                new Command.CreateVolume(
+                new VolumeCommand.CreateVolume(
                         name(),
                         pool().name(),
                         (long) chunks * chunkBytes,
@@ -320,10 +325,9 @@ public final class CloneWorkload {
                         base(),
                         owner,
                         -1);
-        Command creation =
-                names % 2 == 0 ? new Command.CreateEncryptedVolume(plain, SimKeys.VOLUME) : plain;
+        var creation = names % 2 == 0 ? plain.encrypted(SimKeys.VOLUME) : plain;
         return isCached && random.chance(0.8)
-                ? new Command.CreateReplicatedVolume(creation)
+                ? creation.with(Durability.REPLICATED)
                 : creation;
     }
 
@@ -343,7 +347,7 @@ public final class CloneWorkload {
         ExternalBase base = SimImages.base(regions, (long) chunks * chunkBytes);
         Arrays.setAll(values, index -> SimImages.value(base, index));
         var stamp = new JobStamp(owner.node(), 0, true);
-        if (ground.submit(new Command.CreateWithBase(creation(owner, chunks), base, stamp))
+        if (ground.submit(new BackupCommand.CreateWithBase(creation(owner, chunks), base, stamp))
                 instanceof Outcome.Applied applied) {
             world.trace("volume %s gets %s", applied.value(), base);
             volumes.add(new ModelVolume(new VolumeId(applied.value()), values));
@@ -374,9 +378,9 @@ public final class CloneWorkload {
         VolumeRecord before = record(volume);
         if (volume.snapshots.size() < SNAPSHOTS_MAX
                 && isApplied(
-                        new Command.TakeSnapshots(
+                        new SnapshotCommand.TakeSnapshots(
                                 List.of(
-                                        new Command.TakeSnapshots.Part(
+                                        new SnapshotCommand.TakeSnapshots.Part(
                                                 volume.id, before.accessEpoch())),
                                 name(),
                                 0))) {
@@ -390,7 +394,7 @@ public final class CloneWorkload {
             return;
         }
         long layer = random.pick(List.copyOf(volume.snapshots.keySet()));
-        if (isApplied(new Command.RollBack(volume.id, before.accessEpoch(), layer, name(), 0))) {
+        if (isApplied(new SnapshotCommand.RollBack(volume.id, before.accessEpoch(), layer, name(), 0))) {
             volume.snapshots.put(before.layer(), volume.values);
             restore(volume, layer);
         }
@@ -399,7 +403,7 @@ public final class CloneWorkload {
     private void revert(ModelVolume volume) {
         if (!volume.snapshots.isEmpty()) {
             long layer = random.pick(List.copyOf(volume.snapshots.keySet()));
-            if (isApplied(new Command.Revert(volume.id, record(volume).accessEpoch(), layer))) {
+            if (isApplied(new SnapshotCommand.Revert(volume.id, record(volume).accessEpoch(), layer))) {
                 restore(volume, layer);
             }
         }
@@ -417,7 +421,7 @@ public final class CloneWorkload {
             return;
         }
         addClone(
-                new Command.CreateClone(
+                new SnapshotCommand.CreateClone(
                         name(),
                         volume.id,
                         0,
@@ -440,7 +444,7 @@ public final class CloneWorkload {
 
     private void format(ModelVolume volume) {
         VolumeRecord before = record(volume);
-        if (isApplied(new Command.FormatVolume(volume.id, before.accessEpoch(), before.layer()))) {
+        if (isApplied(new SnapshotCommand.FormatVolume(volume.id, before.accessEpoch(), before.layer()))) {
             volume.values = new long[volume.values.length];
         }
     }
@@ -452,7 +456,7 @@ public final class CloneWorkload {
         }
         long layer = random.pick(List.copyOf(volume.snapshots.keySet()));
         long[] values = volume.snapshots.getOrDefault(layer, new long[0]);
-        addClone(new Command.CloneVolume(name(), volume.id, layer, owner, -1), values);
+        addClone(new SnapshotCommand.CloneVolume(name(), volume.id, layer, owner, -1), values);
     }
 
     /**
@@ -472,7 +476,7 @@ public final class CloneWorkload {
                         .orElse(any);
         int[] shown = shown(volume);
         JobKind kind = new JobKind.Flatten(volume.id, record(volume).layers().since());
-        if (isApplied(new Command.StartJob(kind, new JobStamp(new NodeId(1), 0, true)))) {
+        if (isApplied(new JobCommand.StartJob(kind, new JobStamp(new NodeId(1), 0, true)))) {
             if (focus == Focus.FLATTENS) {
                 watchedNanos.put(volume.id, world.nowNanos() + WATCH_NANOS);
             }
@@ -490,7 +494,7 @@ public final class CloneWorkload {
     private void grow(ModelVolume volume) {
         long bytes = record(volume).bytes();
         if (bytes < (long) CHUNKS_MAX * chunkBytes
-                && isApplied(new Command.GrowVolume(volume.id, bytes, bytes + chunkBytes))) {
+                && isApplied(new VolumeCommand.GrowVolume(volume.id, bytes, bytes + chunkBytes))) {
             volume.values = Arrays.copyOf(volume.values, volume.values.length + REGIONS);
         }
     }
@@ -504,7 +508,7 @@ public final class CloneWorkload {
         if (bytes % Sizes.BLOCK_BYTES != 0
                 || bytes >= before.bytes()
                 || !isApplied(
-                        new Command.ShrinkVolume(
+                        new VolumeCommand.ShrinkVolume(
                                 volume.id,
                                 before.accessEpoch(),
                                 before.bytes(),
@@ -525,13 +529,13 @@ public final class CloneWorkload {
             }
         }
         long whole = (long) chunks * chunkBytes;
-        if (whole > bytes && !isApplied(new Command.GrowVolume(volume.id, bytes, whole))) {
+        if (whole > bytes && !isApplied(new VolumeCommand.GrowVolume(volume.id, bytes, whole))) {
             throw new Violation("layers", volume.id + " does not grow any more");
         }
     }
 
     private boolean deleteSnapshot(ModelVolume volume) {
-        return deleteSnapshot(volume, Command.DeleteSnapshot::new);
+        return deleteSnapshot(volume, SnapshotCommand.DeleteSnapshot::new);
     }
 
     private boolean deleteSnapshot(
@@ -550,7 +554,7 @@ public final class CloneWorkload {
 
     private void deferDeletion(ModelVolume volume) {
         if (isApplied(
-                new Command.DeferVolumeDeletion(volume.id, record(volume).accessEpoch(), 0))) {
+                new VolumeCommand.DeferVolumeDeletion(volume.id, record(volume).accessEpoch(), 0))) {
             volume.isDeleted = true;
             forgetIfGone(volume);
         }
@@ -566,14 +570,14 @@ public final class CloneWorkload {
     private boolean purgeDeleted() {
         boolean isAnyPurged = false;
         for (VolumeRecord each : ground.newest().volumes().values()) {
-            isAnyPurged |= each.isDeleted() && isApplied(new Command.PurgeVolume(each.id(), 0));
+            isAnyPurged |= each.isDeleted() && isApplied(new VolumeCommand.PurgeVolume(each.id(), 0));
         }
         return isAnyPurged;
     }
 
     private boolean delete(ModelVolume volume) {
         boolean isDeleted =
-                isApplied(new Command.DeleteVolume(volume.id, record(volume).accessEpoch()));
+                isApplied(new VolumeCommand.DeleteVolume(volume.id, record(volume).accessEpoch()));
         if (isDeleted) {
             volumes.remove(volume);
         }

@@ -8,11 +8,11 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.Durability;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
@@ -281,7 +281,7 @@ final class ModelRequests {
         long epoch = record(volume).accessEpoch();
         if (tools == null
                 || !(ground.submit(
-                                new Command.TakeOwnership(volume.id, epoch, tools.process().id()))
+                                new VolumeCommand.TakeOwnership(volume.id, epoch, tools.process().id()))
                         instanceof Outcome.Applied)) {
             world.after(LOOK_NANOS, () -> shutOut(volume));
             return;

@@ -2,7 +2,7 @@ package io.ashlar.simulation.workload;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.simulation.check.Violation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,19 +2,22 @@ package io.ashlar.simulation.workload;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Command.ChangeJob.Wish;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobCommand.ChangeJob.Wish;
+import io.ashlar.metadata.jobs.JobKind.MovePool;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.CopyPointRecord;
-import io.ashlar.metadata.state.JobKind.MovePool;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Placement;
-import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.PoolMoves;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.CopyPointRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.List;
@@ -92,13 +95,13 @@ public final class PoolChanger {
             String name = "pool" + ++created;
             Outcome outcome =
                     submit.apply(
-                            new Command.CreatePool(
+                            new ClusterCommand.CreatePool(
                                     name, pool.replicas(), pool.inSyncMin(), groups));
             world.trace("pool %s is created: %s", name, outcome);
         } else {
             world.trace(
                     "pool %s is deleted: %s",
-                    pool.name(), submit.apply(new Command.DeletePool(pool.id())));
+                    pool.name(), submit.apply(new ClusterCommand.DeletePool(pool.id())));
         }
     }
 
@@ -114,13 +117,13 @@ public final class PoolChanger {
             MovePool move = MovePool.to(volume, to.id(), random.nextInt(to.striping().initial()));
             world.trace(
                     "%s to pool %s: %s",
-                    volume, to.name(), submit.apply(new Command.StartJob(move, STAMP)));
+                    volume, to.name(), submit.apply(new JobCommand.StartJob(move, STAMP)));
         }
     }
 
     private void change(JobRecord job, Wish wish) {
         world.trace("job %s: %s", job.id(), wish);
-        submit.apply(new Command.ChangeJob(job.id(), wish, STAMP));
+        submit.apply(new JobCommand.ChangeJob(job.id(), wish, STAMP));
     }
 
     private void endWhatIsOver(VolumeId volume) {
@@ -131,7 +134,7 @@ public final class PoolChanger {
                     && PoolMoves.of(state, move.volume()).isEmpty()) {
                 world.trace("%s has come to pool %s", move.volume(), move.pool());
                 submit.apply(
-                        new Command.AdvanceJob(
+                        new JobCommand.AdvanceJob(
                                 job.id(),
                                 job.index(),
                                 JobRecord.State.DONE,
@@ -145,7 +148,7 @@ public final class PoolChanger {
         if (record != null) {
             for (CopyPointRecord point : record.layers().copyPoints().values()) {
                 submit.apply(
-                        new Command.EndCopyPoint(volume, point.contents().layer(), point.isOver()));
+                        new SnapshotCommand.EndCopyPoint(volume, point.contents().layer(), point.isOver()));
             }
         }
     }

@@ -2,8 +2,8 @@ package io.ashlar.simulation.workload;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimRandom;
@@ -70,7 +70,7 @@ public final class Remapper {
     }
 
     public void start() {
-        hosts.forEach(host -> log.applySurely(new Command.CreateHost(host.toString())));
+        hosts.forEach(host -> log.applySurely(new HostCommand.CreateHost(host.toString())));
         mapNext();
     }
 
@@ -89,14 +89,14 @@ public final class Remapper {
         lastRead = null;
         hasWritten = false;
         world.trace("%s is mapped to %s", volume, tenant());
-        log.applySurely(new Command.MapVolume(new Mapping(tenant().toString(), volume, -1)));
+        log.applySurely(new HostCommand.MapVolume(new Mapping(tenant().toString(), volume, -1)));
         world.after(random.between(200 * SimWorld.MILLI, 1_500 * SimWorld.MILLI), this::unmap);
     }
 
     private void unmap() {
         isFencing = true;
         world.trace("%s is unmapped from %s", volume, tenant());
-        log.applySurely(new Command.UnmapVolume(tenant().toString(), volume));
+        log.applySurely(new HostCommand.UnmapVolume(tenant().toString(), volume));
         fence();
     }
 

@@ -3,7 +3,7 @@ package io.ashlar.simulation.workload;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.state.ExternalBase;
+import io.ashlar.metadata.backups.ExternalBase;
 import io.ashlar.replication.ExternalImages;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;

@@ -4,11 +4,11 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
@@ -117,7 +117,7 @@ public final class SnapshotWorkload {
         access.snapshots()
                 .change(
                         chosen,
-                        held -> Command.TakeSnapshots.at(held, name, 0),
+                        held -> SnapshotCommand.TakeSnapshots.at(held, name, 0),
                         access.shard(),
                         outcome -> world.trace("snapshot %s: %s", name, outcome));
     }

@@ -2,18 +2,22 @@ package io.ashlar.simulation.world;
 
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Command.ReconfigureGroup;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.ControlStateMachine.Result;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.machine.ControlStateMachine;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.VolumeLayers;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeLayers;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -118,7 +122,7 @@ public enum ControlFlaw {
         Result apply(ControlState state, long index, Command command) {
             if (command
                             instanceof
-                            Command.AdvanceJob(
+                            JobCommand.AdvanceJob(
                                     long id,
                                     _,
                                     var wanted,
@@ -130,7 +134,7 @@ public enum ControlFlaw {
                 return ControlStateMachine.apply(
                         JobFlaws.running(state, job),
                         index,
-                        new Command.AdvanceJob(id, job.index(), wanted, done, total, note, stamp));
+                        new JobCommand.AdvanceJob(id, job.index(), wanted, done, total, note, stamp));
             }
             return ControlStateMachine.apply(state, index, command);
         }
@@ -140,7 +144,7 @@ public enum ControlFlaw {
     JOB_TWICE {
         @Override
         Result apply(ControlState state, long index, Command command) {
-            if (command instanceof Command.StartJob start
+            if (command instanceof JobCommand.StartJob start
                     && state.jobs().openLike(start.kind()).orElse(null) instanceof JobRecord open) {
                 Result result =
                         ControlStateMachine.apply(JobFlaws.without(state, open), index, command);
@@ -155,7 +159,7 @@ public enum ControlFlaw {
         @Override
         Result apply(ControlState state, long index, Command command) {
             Result result = ControlStateMachine.apply(state, index, command);
-            if (command instanceof Command.FinishGroup(long id, var pg)
+            if (command instanceof JobCommand.FinishGroup(long id, var pg)
                     && state.jobs().all().get(id) instanceof JobRecord job
                     && job.isOpen()
                     && !job.left().contains(pg)) {
@@ -171,7 +175,7 @@ public enum ControlFlaw {
         @Override
         Result apply(ControlState state, long index, Command command) {
             boolean isOfMove =
-                    command instanceof Command.FinishLayer(long id, _, _)
+                    command instanceof JobCommand.FinishLayer(long id, _, _)
                             && state.jobs().all().containsKey(id);
             return ControlStateMachine.apply(
                     isOfMove ? JobFlaws.heldByAnybody(state) : state, index, command);
@@ -183,7 +187,7 @@ public enum ControlFlaw {
         @Override
         Result apply(ControlState state, long index, Command command) {
             return ControlStateMachine.apply(
-                    command instanceof Command.CreatePool ? JobFlaws.forgettingPools(state) : state,
+                    command instanceof ClusterCommand.CreatePool ? JobFlaws.forgettingPools(state) : state,
                     index,
                     command);
         }
@@ -194,7 +198,7 @@ public enum ControlFlaw {
         @Override
         Result apply(ControlState state, long index, Command command) {
             Result result = ControlStateMachine.apply(state, index, command);
-            return command instanceof Command.ChangeJob
+            return command instanceof JobCommand.ChangeJob
                     ? new Result(JobFlaws.withNodesOf(result.state(), state), result.outcome())
                     : result;
         }
@@ -205,7 +209,7 @@ public enum ControlFlaw {
         @Override
         Result apply(ControlState state, long index, Command command) {
             Result result = ControlStateMachine.apply(state, index, command);
-            return command instanceof Command.SetAdminState(_, var wanted, _)
+            return command instanceof ClusterCommand.SetAdminState(_, var wanted, _)
                             && wanted != NodeRecord.AdminState.DRAINING
                     ? new Result(JobFlaws.withJobs(result.state(), state.jobs()), result.outcome())
                     : result;
@@ -232,7 +236,7 @@ public enum ControlFlaw {
         @Override
         Result apply(ControlState state, long index, Command command) {
             Result result = ControlStateMachine.apply(state, index, command);
-            return command instanceof Command.CreateClone clone
+            return command instanceof SnapshotCommand.CreateClone clone
                             && state.volumes().get(clone.source()) instanceof VolumeRecord source
                     ? new Result(result.state().withVolume(source), result.outcome())
                     : result;
@@ -244,7 +248,7 @@ public enum ControlFlaw {
         @Override
         Result apply(ControlState state, long index, Command command) {
             Result result = ControlStateMachine.apply(state, index, command);
-            if (command instanceof Command.ShrinkVolume shrink
+            if (command instanceof VolumeCommand.ShrinkVolume shrink
                     && result.outcome() instanceof Outcome.Applied) {
                 VolumeRecord before = state.volumes().get(shrink.volume());
                 VolumeRecord after = result.state().volumes().get(shrink.volume());

@@ -1,12 +1,12 @@
 package io.ashlar.simulation.world;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.jobs.JobBoard;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobBoard;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

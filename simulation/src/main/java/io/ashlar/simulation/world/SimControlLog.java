@@ -1,9 +1,9 @@
 package io.ashlar.simulation.world;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.state.ControlState;
 import java.util.ArrayList;
 import java.util.List;
@@ -339,7 +339,7 @@ public final class SimControlLog {
 
     private void append(Command command) {
         ControlState before = states.getLast();
-        ControlStateMachine.Result result =
+        Result result =
                 settings.flaw.apply(before, before.index() + 1, command);
         world.trace("log: %d %s -> %s", result.state().index(), command, result.outcome());
         add(result.state(), result.outcome());

@@ -8,14 +8,18 @@ import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.JobStamp;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
@@ -132,17 +136,17 @@ final class RandomAdministrator {
             case CREATE -> volumes.size() < VOLUMES_MAX && create();
             case CLONE -> snapshot != null && volumes.size() < VOLUMES_MAX && clone(id, snapshot);
             case DELETE ->
-                    applies(new Command.DeleteVolume(id, epoch)) && volumes.remove(id) != null;
+                    applies(new VolumeCommand.DeleteVolume(id, epoch)) && volumes.remove(id) != null;
             case SNAPSHOT ->
                     freezes(
                             volume,
-                            Command.TakeSnapshots.at(new TreeMap<>(Map.of(id, epoch)), name(), 0));
+                            SnapshotCommand.TakeSnapshots.at(new TreeMap<>(Map.of(id, epoch)), name(), 0));
             case DELETE_SNAPSHOT ->
-                    snapshot != null && applies(new Command.DeleteSnapshot(id, snapshot.layer()));
+                    snapshot != null && applies(new SnapshotCommand.DeleteSnapshot(id, snapshot.layer()));
             case ROLL_BACK -> snapshot != null && rollBack(volume, snapshot, model);
             case GROW ->
                     applies(
-                            new Command.GrowVolume(
+                            new VolumeCommand.GrowVolume(
                                     id, volume.bytes(), volume.bytes() + CHUNK_BYTES));
             case SHRINK -> volume.chunkCount() > 1 && shrink(volume, model);
             case MOVE -> move(id) && (random.chance(0.5) || move(id));
@@ -155,7 +159,7 @@ final class RandomAdministrator {
 
     /** Splits and joins of spans follow the end of an upgrade, which a backup may lack too. */
     private void finalizeUpgrade() {
-        cluster.administer(new Command.FinalizeUpgrade(FormatVersion.NEWEST.number()));
+        cluster.administer(new ClusterCommand.FinalizeUpgrade(FormatVersion.NEWEST.number()));
     }
 
     private boolean shrinkAndGrow(VolumeRecord volume, Model model) {
@@ -164,12 +168,12 @@ final class RandomAdministrator {
         long bytes = volume.bytes() - CHUNK_BYTES + offsetOf(last);
         write(id, model, last - 1);
         if (!applies(
-                new Command.ShrinkVolume(id, volume.accessEpoch(), volume.bytes(), bytes, "", 0))) {
+                new VolumeCommand.ShrinkVolume(id, volume.accessEpoch(), volume.bytes(), bytes, "", 0))) {
             return false;
         }
         model.slots.remove(last);
         model.actions.addAll(List.of(Action.SHRINK, Action.GROW));
-        cluster.administer(new Command.GrowVolume(id, bytes, volume.bytes()));
+        cluster.administer(new VolumeCommand.GrowVolume(id, bytes, volume.bytes()));
         if (random.chance(0.8)) {
             write(id, model, last);
         }
@@ -180,7 +184,7 @@ final class RandomAdministrator {
         finalizeUpgrade();
         boolean isTaken = perform(Action.SNAPSHOT, volume.id(), model);
         model.actions.add(Action.SNAPSHOT);
-        cluster.administer(new Command.DeleteSnapshot(volume.id(), volume.layer()));
+        cluster.administer(new SnapshotCommand.DeleteSnapshot(volume.id(), volume.layer()));
         cluster.world.runFor(2 * SimWorld.SECOND);
         return isTaken;
     }
@@ -188,7 +192,7 @@ final class RandomAdministrator {
     private boolean split(Pool pool) {
         finalizeUpgrade();
         return pool.pgCount() < GROUPS_MAX
-                && applies(new Command.SplitPool(pool.id(), 2 * pool.pgCount()));
+                && applies(new ClusterCommand.SplitPool(pool.id(), 2 * pool.pgCount()));
     }
 
     private String name() {
@@ -208,7 +212,7 @@ final class RandomAdministrator {
     boolean create() {
         Pool pool = random.pick(List.copyOf(cluster.state().pools().values()));
         Command create =
-                new Command.CreateVolume(
+                new VolumeCommand.CreateVolume(
                         name(),
                         pool.name(),
                         4L * CHUNK_BYTES,
@@ -222,7 +226,7 @@ final class RandomAdministrator {
 
     private boolean clone(VolumeId source, SnapshotRecord snapshot) {
         return add(
-                new Command.CloneVolume(name(), source, snapshot.layer(), cluster.anyProcess(), -1),
+                new SnapshotCommand.CloneVolume(name(), source, snapshot.layer(), cluster.anyProcess(), -1),
                 Action.CLONE,
                 volumes.get(source).snapshots.get(snapshot.layer()));
     }
@@ -243,7 +247,7 @@ final class RandomAdministrator {
     private boolean rollBack(VolumeRecord volume, SnapshotRecord to, Model model) {
         if (!freezes(
                 volume,
-                new Command.RollBack(volume.id(), volume.accessEpoch(), to.layer(), name(), 0))) {
+                new SnapshotCommand.RollBack(volume.id(), volume.accessEpoch(), to.layer(), name(), 0))) {
             return false;
         }
         model.slots = new TreeMap<>(model.snapshots.get(to.layer()));
@@ -256,7 +260,7 @@ final class RandomAdministrator {
     private boolean shrink(VolumeRecord volume, Model model) {
         long bytes = volume.bytes() - CHUNK_BYTES;
         if (!applies(
-                new Command.ShrinkVolume(
+                new VolumeCommand.ShrinkVolume(
                         volume.id(), volume.accessEpoch(), volume.bytes(), bytes, "", 0))) {
             return false;
         }
@@ -267,7 +271,7 @@ final class RandomAdministrator {
     private boolean move(VolumeId id) {
         Pool to = cluster.state().pools().get(3 - record(id).pool());
         var move = JobKind.MovePool.to(id, to.id(), random.nextInt(to.striping().initial()));
-        if (!(cluster.administer(new Command.StartJob(move, STAMP))
+        if (!(cluster.administer(new JobCommand.StartJob(move, STAMP))
                 instanceof Outcome.Applied applied)) {
             return false;
         }
@@ -275,7 +279,7 @@ final class RandomAdministrator {
         // No control loop runs here, so the job and its copy points are ended by hand.
         JobRecord job = cluster.state().jobs().all().get(applied.value());
         cluster.apply(
-                new Command.AdvanceJob(
+                new JobCommand.AdvanceJob(
                         job.id(),
                         job.index(),
                         JobRecord.State.DONE,
@@ -287,14 +291,14 @@ final class RandomAdministrator {
                 .layers()
                 .copyPoints()
                 .keySet()
-                .forEach(layer -> cluster.apply(new Command.EndCopyPoint(id, layer, true)));
+                .forEach(layer -> cluster.apply(new SnapshotCommand.EndCopyPoint(id, layer, true)));
         cluster.world.runFor(SimWorld.SECOND);
         return true;
     }
 
     private boolean flatten(VolumeRecord volume) {
         var flatten = new JobKind.Flatten(volume.id(), volume.layers().since());
-        if (!applies(new Command.StartJob(flatten, STAMP))) {
+        if (!applies(new JobCommand.StartJob(flatten, STAMP))) {
             return false;
         }
         cluster.await("flattening", () -> record(volume.id()).layers().below().isEmpty());

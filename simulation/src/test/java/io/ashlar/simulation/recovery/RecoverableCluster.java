@@ -7,14 +7,16 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.iscsi.SessionRules;
-import io.ashlar.metadata.command.AdminRequest;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.AdminRequest;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.StoredSplits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.Placement;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.replication.PgReply;
@@ -111,8 +113,8 @@ final class RecoverableCluster {
         void start() {
             process = newProcess();
             log.applySurely(
-                    new Command.Announce(
-                            new Command.RegisterNode(record(process.id().incarnation())),
+                    new ClusterCommand.Announce(
+                            new ClusterCommand.RegisterNode(record(process.id().incarnation())),
                             Build.CURRENT));
             log.beginNextViewAt(id, log.newestPosition());
             metadata = log.client(process);
@@ -175,7 +177,7 @@ final class RecoverableCluster {
         world = new SimWorld(seed, false);
         IntStream.rangeClosed(1, 3).mapToObj(Node::new).forEach(nodes::add);
         beginGeneration(ControlState.initial());
-        log.applySurely(new Command.InitializeCluster(CLUSTER));
+        log.applySurely(new ClusterCommand.InitializeCluster(CLUSTER));
         nodes.forEach(Node::start);
         createPool("first", 4);
         createPool("second", 2);
@@ -193,7 +195,7 @@ final class RecoverableCluster {
                 IntStream.range(0, groups)
                         .mapToObj(index -> new Placement(nodes.get(index % 3).id, all))
                         .toList();
-        log.applySurely(new Command.CreatePool(name, 3, 2, placements));
+        log.applySurely(new ClusterCommand.CreatePool(name, 3, 2, placements));
     }
 
     ControlState state() {
@@ -222,7 +224,7 @@ final class RecoverableCluster {
     Outcome administer(Command command) {
         String action = command.getClass().getSimpleName();
         var request = new AdminRequest("", 0, 0, running().id, millis(), "", "", action, "");
-        Outcome outcome = apply(new Command.Administer(request, command));
+        Outcome outcome = apply(new AccessCommand.Administer(request, command));
         world.runFor(200 * MILLI);
         return outcome;
     }

@@ -3,14 +3,14 @@ package io.ashlar.simulation.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.simulation.recovery.RandomAdministrator.Action;
 import io.ashlar.simulation.recovery.RandomAdministrator.Model;
 import io.ashlar.simulation.recovery.RecoverableCluster.Node;
@@ -233,8 +233,8 @@ final class SeededRecoveryTest {
         administrator.volumes.keySet().retainAll(cluster.state().volumes().keySet());
         administrator.volumes.forEach((id, model) -> model.slots = administrator.read(id));
         List<VolumeId> held = List.copyOf(cluster.state().recovery().held().keySet());
-        cluster.administer(new Command.ReleaseVolumes(held));
-        cluster.administer(new Command.FinishRecovery());
+        cluster.administer(new ClusterCommand.ReleaseVolumes(held));
+        cluster.administer(new ClusterCommand.FinishRecovery());
         assertThat(cluster.state().recovery().isOpen()).isFalse();
         administrator.volumes.forEach(administrator::write);
         cluster.world.runFor(5 * SimWorld.SECOND);

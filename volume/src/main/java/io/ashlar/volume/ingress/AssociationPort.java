@@ -11,7 +11,7 @@ import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.Association;
 import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.AssociationId;

@@ -1,6 +1,6 @@
 package io.ashlar.volume.ingress;
 
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.ByteRange;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;

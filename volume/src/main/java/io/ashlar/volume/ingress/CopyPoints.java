@@ -7,11 +7,11 @@ import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.CopyPointRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.CopyPointRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.CopyPoint;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoResult;
@@ -113,7 +113,7 @@ final class CopyPoints {
         CopyPointKey key = newKey(volume);
         changes.change(
                 List.of(volume),
-                held -> new Command.TakeCopyPoint(volume, held.getOrDefault(volume, 0L), key),
+                held -> new SnapshotCommand.TakeCopyPoint(volume, held.getOrDefault(volume, 0L), key),
                 outcome -> {
                     List<Runnable> others = freezing.remove(volume);
                     done.accept(result(volume, outcome));

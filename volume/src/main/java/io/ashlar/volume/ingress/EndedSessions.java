@@ -3,8 +3,8 @@ package io.ashlar.volume.ingress;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.LegacyReservation;
 import io.ashlar.common.reservation.ReservationChange;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
@@ -37,7 +37,7 @@ final class EndedSessions {
                     && releasing.add(volume.id())) {
                 context.metadata()
                         .submit(
-                                new Command.ChangeReservations(
+                                new VolumeCommand.ChangeReservations(
                                         volume.id(),
                                         volume.accessEpoch(),
                                         new ReservationChange.LegacyEnd(held)),

@@ -2,11 +2,11 @@ package io.ashlar.volume.ingress;
 
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.wire.ToIngress;
 import io.ashlar.volume.wire.ToOwner;
 import java.util.Collections;

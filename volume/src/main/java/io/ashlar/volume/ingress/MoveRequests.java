@@ -3,7 +3,7 @@ package io.ashlar.volume.ingress;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.MoveResult.Code;
 import io.ashlar.volume.wire.ToIngress;

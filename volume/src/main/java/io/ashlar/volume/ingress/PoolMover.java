@@ -2,11 +2,11 @@ package io.ashlar.volume.ingress;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.CopyPointKey;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind.MovePool;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.JobKind.MovePool;
-import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.PoolMoves;
 import java.util.HashMap;
 import java.util.List;
@@ -115,7 +115,7 @@ final class PoolMover {
         progress.isFreezing = true;
         changes.change(
                 List.of(volume),
-                held -> new Command.FreezeForMove(job, held.getOrDefault(volume, 0L), key, isLast),
+                held -> new JobCommand.FreezeForMove(job, held.getOrDefault(volume, 0L), key, isLast),
                 outcome -> {
                     progress.isFreezing = false;
                     if (!(outcome instanceof Outcome.Applied)) {

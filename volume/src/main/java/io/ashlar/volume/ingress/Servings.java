@@ -3,7 +3,7 @@ package io.ashlar.volume.ingress;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

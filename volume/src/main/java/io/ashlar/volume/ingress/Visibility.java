@@ -1,13 +1,13 @@
 package io.ashlar.volume.ingress;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.hosts.Mapping;
+import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Durability;
-import io.ashlar.metadata.state.ImportRecord;
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.Projects;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.ImportRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.VolumeInfo;

@@ -1,7 +1,7 @@
 package io.ashlar.volume.owner;
 
 import io.ashlar.common.ProcessId;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.VolumeCounters.Refusal;
 import io.ashlar.volume.wire.Action;

@@ -1,7 +1,7 @@
 package io.ashlar.volume.owner;
 
-import io.ashlar.metadata.state.CopyPointRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.CopyPointRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.ByteRange;
 import io.ashlar.volume.CopyPoint;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.ashlar.volume.owner;
 
 import io.ashlar.common.PgId;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.BitSet;
 import java.util.SortedSet;
 import java.util.TreeSet;

@@ -1,8 +1,8 @@
 package io.ashlar.volume.owner;
 
 import io.ashlar.common.Payload;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.wire.ToIngress;
 import org.slf4j.Logger;
@@ -63,7 +63,7 @@ final class Format implements Barrier.Requester {
         }
         context.metadata()
                 .submit(
-                        new Command.FormatVolume(volume.id, accessEpoch, volume.record().layer()),
+                        new SnapshotCommand.FormatVolume(volume.id, accessEpoch, volume.record().layer()),
                         context.shard(),
                         this::onOutcome);
     }

@@ -2,9 +2,9 @@ package io.ashlar.volume.owner;
 
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
-import io.ashlar.metadata.state.Durability;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import java.util.SortedMap;

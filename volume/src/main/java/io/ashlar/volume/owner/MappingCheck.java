@@ -2,8 +2,8 @@ package io.ashlar.volume.owner;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ImportRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.ImportRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.ingress.ReadOnlyRules;
 import io.ashlar.volume.ingress.Visibility;
 import io.ashlar.volume.owner.FenceRules.Rule;

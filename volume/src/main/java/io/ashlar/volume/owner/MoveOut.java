@@ -2,9 +2,9 @@ package io.ashlar.volume.owner;
 
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.MoveResult.Code;
 import io.ashlar.volume.MoveSettings;
@@ -154,7 +154,7 @@ final class MoveOut {
         after(holdLeft(), this::onHoldOver);
         context.metadata()
                 .submit(
-                        new Command.MoveOwnership(volume.id, volume.accessEpoch, target),
+                        new VolumeCommand.MoveOwnership(volume.id, volume.accessEpoch, target),
                         context.shard(),
                         this::onOutcome);
     }

@@ -7,7 +7,7 @@ import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.reservation.LegacyReservation;
 import io.ashlar.common.reservation.Nexus;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoKind;
 import io.ashlar.volume.wire.Action;

@@ -2,9 +2,9 @@ package io.ashlar.volume.owner;
 
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.reservation.AccessKind;
-import io.ashlar.metadata.state.ImportRecord;
-import io.ashlar.metadata.state.QosSettings;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.ImportRecord;
+import io.ashlar.metadata.volumes.QosSettings;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.VolumeCounters.Refusal;
 import io.ashlar.volume.owner.FenceRules.Rule;
@@ -188,7 +188,7 @@ final class PartIntake implements Admission.Gate {
     @Override
     public @Nullable IoError obstacle(OwnedPart part) {
         String port = part.message.initiatorPort();
-        boolean isLeftToIt = ImportRecord.permits(context.metadata().state(), volume.id, port);
+        boolean isLeftToIt = context.metadata().state().permits(volume.id, port);
         if (ImportRecord.isImport(port)) {
             // a host that reserved or protected the volume cannot use it during the import
             return isLeftToIt ? null : IoError.RESERVATION_CONFLICT;

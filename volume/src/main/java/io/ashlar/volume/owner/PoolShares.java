@@ -2,8 +2,8 @@ package io.ashlar.volume.owner;
 
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.state.QosLimits;
-import io.ashlar.metadata.state.QosSettings;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.volumes.QosSettings;
 import io.ashlar.volume.wire.PoolDemand;
 import io.ashlar.volume.wire.PoolDemand.Demand;
 import java.util.ArrayList;

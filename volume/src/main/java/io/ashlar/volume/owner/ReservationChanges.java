@@ -7,8 +7,8 @@ import io.ashlar.common.reservation.Registration;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.common.reservation.ReservationVerdict;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.owner.FenceRules.Rule;
 import io.ashlar.volume.wire.ToIngress;
@@ -128,7 +128,7 @@ final class ReservationChanges {
     private void submitToRaft(Queued queued, ReservationTable before) {
         context.metadata()
                 .submit(
-                        new Command.ChangeReservations(
+                        new VolumeCommand.ChangeReservations(
                                 volume.id, volume.accessEpoch, queued.change()),
                         context.shard(),
                         outcome -> onOutcome(queued, before, outcome));

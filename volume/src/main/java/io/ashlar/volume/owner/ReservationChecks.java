@@ -5,7 +5,7 @@ import io.ashlar.common.reservation.LegacyReservation;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 
 /** Checks an access against a volume's reservations. */
 public final class ReservationChecks {

@@ -1,6 +1,6 @@
 package io.ashlar.volume.owner;
 
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +26,7 @@ final class Retake {
         }
         context.metadata()
                 .submit(
-                        new Command.TakeOwnership(
+                        new VolumeCommand.TakeOwnership(
                                 volume.id, volume.accessEpoch, context.post().self()),
                         context.shard(),
                         outcome -> {

@@ -2,7 +2,7 @@ package io.ashlar.volume.owner;
 
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.state.ImportRecord;
+import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.volume.owner.FenceRules.Rule;
 import io.ashlar.volume.wire.HandOver;
 import io.ashlar.volume.wire.Stamp;
@@ -127,8 +127,7 @@ final class VolumeFence {
                 .removeIf(host ->
                         ImportRecord.isImport(host.name)
                                 && host.isIdle()
-                                && !ImportRecord.permits(
-                                        context.metadata().state(), volume, host.name));
+                                && !context.metadata().state().permits(volume, host.name));
     }
 
     /** Invalidates earlier tickets on other paths or, for a reset, on all paths. */

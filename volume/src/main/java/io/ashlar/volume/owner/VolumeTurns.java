@@ -1,6 +1,6 @@
 package io.ashlar.volume.owner;
 
-import io.ashlar.metadata.state.QosLimits;
+import io.ashlar.metadata.model.QosLimits;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;

@@ -6,12 +6,12 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.MetadataClient;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.VolumeSettings;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -216,7 +216,7 @@ public final class OwnershipSupervisor {
                 reason);
         proposals.put(volume.id(), successor.id());
         metadata.submit(
-                new Command.TakeOwnership(volume.id(), volume.accessEpoch(), successor.process()),
+                new VolumeCommand.TakeOwnership(volume.id(), volume.accessEpoch(), successor.process()),
                 shard,
                 outcome -> onOutcome(volume.id(), outcome));
     }

@@ -2,11 +2,11 @@ package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.AdminRequest;
-import io.ashlar.metadata.state.Administration;
-import io.ashlar.metadata.state.AuditEntry;
-import io.ashlar.metadata.state.DoneRequest;
-import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.access.AdminRequest;
+import io.ashlar.metadata.access.Administration;
+import io.ashlar.metadata.access.AuditEntry;
+import io.ashlar.metadata.access.DoneRequest;
+import io.ashlar.metadata.model.Limits;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;

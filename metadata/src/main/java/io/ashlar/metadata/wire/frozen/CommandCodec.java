@@ -10,15 +10,23 @@ import io.ashlar.common.WireFormatException;
 import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.reservation.ReservationCodec;
-import io.ashlar.metadata.command.AdminRequest;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Command.ChangeJob.Wish;
-import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
-import io.ashlar.metadata.state.ClusterSettings;
-import io.ashlar.metadata.state.Compression;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.Placement;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.AdminRequest;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.Compression;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.health.HealthCommand;
+import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobCommand.ChangeJob.Wish;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.wire.ProtoCommandCodec;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -180,60 +188,60 @@ public final class CommandCodec {
     public static void write(ByteBuf out, Command command) {
         switch (command) {
             case Command.Version2 c -> ProtoCommandCodec.write(out.writeByte(PROTOBUF), c);
-            case Command.InitializeCluster(var id) ->
+            case ClusterCommand.InitializeCluster(var id) ->
                     Wire.writeUuid(out.writeByte(INITIALIZE_CLUSTER), id);
-            case Command.RegisterNode(var node) ->
+            case ClusterCommand.RegisterNode(var node) ->
                     writeNode(
                             out,
                             node,
                             REGISTER_NODE,
                             REGISTER_NODE_WITH_NVME,
                             REGISTER_NODE_WITH_PORTALS);
-            case Command.ReturnNode(var node) ->
+            case ClusterCommand.ReturnNode(var node) ->
                     writeNode(
                             out,
                             node,
                             RETURN_NODE,
                             RETURN_NODE_WITH_NVME,
                             RETURN_NODE_WITH_PORTALS);
-            case Command.Announce(var registration, var build) -> {
+            case ClusterCommand.Announce(var registration, var build) -> {
                 VersionsCodec.writeBuild(out.writeByte(ANNOUNCE), build);
                 write(out, registration);
             }
-            case Command.FinalizeUpgrade(int format) ->
+            case ClusterCommand.FinalizeUpgrade(int format) ->
                     out.writeByte(FINALIZE_UPGRADE).writeInt(format);
-            case Command.SetAdminState(var node, var state, var stamp) -> {
+            case ClusterCommand.SetAdminState(var node, var state, var stamp) -> {
                 Fields.writeNode(out.writeByte(SET_ADMIN_STATE), node);
                 Fields.writeAdminState(out, state);
                 JobCodec.writeStamp(out, stamp);
             }
-            case Command.StartJob(var jobKind, var stamp) -> {
+            case JobCommand.StartJob(var jobKind, var stamp) -> {
                 JobCodec.writeKind(out.writeByte(START_JOB), jobKind);
                 JobCodec.writeStamp(out, stamp);
             }
-            case Command.ChangeJob(long job, var wish, var stamp) -> {
+            case JobCommand.ChangeJob(long job, var wish, var stamp) -> {
                 out.writeByte(CHANGE_JOB).writeLong(job).writeByte(code(wish));
                 JobCodec.writeStamp(out, stamp);
             }
-            case Command.AdvanceJob c -> {
+            case JobCommand.AdvanceJob c -> {
                 out.writeByte(ADVANCE_JOB).writeLong(c.job()).writeLong(c.expectedIndex());
                 JobCodec.writeState(out, c.state());
                 out.writeLong(c.done()).writeLong(c.total());
                 Fields.writeText(out, c.note());
                 JobCodec.writeStamp(out, c.stamp());
             }
-            case Command.FinishGroup(long job, var pg) ->
+            case JobCommand.FinishGroup(long job, var pg) ->
                     Fields.writePg(out.writeByte(FINISH_GROUP).writeLong(job), pg);
-            case Command.FreezeForMove(long job, long epoch, var key, boolean isLast) -> {
+            case JobCommand.FreezeForMove(long job, long epoch, var key, boolean isLast) -> {
                 CopyPointCodec.writeKey(
                         out.writeByte(FREEZE_FOR_MOVE).writeLong(job).writeLong(epoch), key);
                 out.writeBoolean(isLast);
             }
-            case Command.FinishLayer(long job, var pg, long layer) -> {
+            case JobCommand.FinishLayer(long job, var pg, long layer) -> {
                 Fields.writePg(out.writeByte(FINISH_LAYER).writeLong(job), pg);
                 out.writeLong(layer);
             }
-            case Command.ChangeSettings(var expected, var wanted) -> {
+            case JobCommand.ChangeSettings(var expected, var wanted) -> {
                 boolean isOfTrash =
                         !expected.trash().equals(ClusterSettings.TRASH_VERSION_1)
                                 || !wanted.trash().equals(ClusterSettings.TRASH_VERSION_1);
@@ -252,7 +260,7 @@ public final class CommandCodec {
                     TraitsCodec.writeTrash(out, wanted.trash());
                 }
             }
-            case Command.CreatePool c -> {
+            case ClusterCommand.CreatePool c -> {
                 if (c.compression() == Compression.NONE) {
                     out.writeByte(CREATE_POOL);
                 } else {
@@ -263,59 +271,46 @@ public final class CommandCodec {
                 out.writeInt(c.replicas()).writeInt(c.inSyncMin()).writeInt(c.groups().size());
                 c.groups().forEach(group -> writePlacement(out, group));
             }
-            case Command.ReconfigureGroup(var pg, long epoch, var proposer, var change) -> {
+            case ClusterCommand.ReconfigureGroup(var pg, long epoch, var proposer, var change) -> {
                 Fields.writePg(out.writeByte(RECONFIGURE_GROUP), pg);
                 out.writeLong(epoch);
                 Fields.writeProcess(out, proposer);
                 writeChange(out, change);
             }
-            case Command.RetargetGroup(var pg, var expected, var wanted) -> {
+            case ClusterCommand.RetargetGroup(var pg, var expected, var wanted) -> {
                 Fields.writePg(out.writeByte(RETARGET_GROUP), pg);
                 writePlacement(out, expected);
                 writePlacement(out, wanted);
             }
-            case Command.SetNode(var node, var weight, var domain) -> {
+            case ClusterCommand.SetNode(var node, var weight, var domain) -> {
                 Fields.writeNode(out.writeByte(SET_NODE), node);
                 out.writeBoolean(weight.isPresent());
                 weight.ifPresent(out::writeInt);
                 out.writeBoolean(domain.isPresent());
                 domain.ifPresent(label -> Fields.writeText(out, label));
             }
-            case Command.ReplaceNode(var node, var heir, var stamp) -> {
+            case ClusterCommand.ReplaceNode(var node, var heir, var stamp) -> {
                 Fields.writeNode(out.writeByte(REPLACE_NODE), node);
                 Fields.writeNode(out, heir);
                 JobCodec.writeStamp(out, stamp);
             }
-            case Command.RemoveNode(var node) -> Fields.writeNode(out.writeByte(REMOVE_NODE), node);
-            case Command.CreateVolume c -> {
-                Fields.writeText(out.writeByte(CREATE_VOLUME), c.name());
-                Fields.writeText(out, c.pool());
-                out.writeLong(c.bytes()).writeInt(c.chunkBytes()).writeInt(c.logicalBlockBytes());
-                out.writeInt(c.base());
-                Fields.writeProcess(out, c.owner());
-                out.writeInt(c.anyHostLun());
-            }
-            case Command.CreateEncryptedVolume(var volume, var key) -> {
-                SealedCodec.write(out.writeByte(CREATE_ENCRYPTED_VOLUME), key);
-                write(out, volume);
-            }
-            case Command.CreateReplicatedVolume(var volume) ->
-                    write(out.writeByte(CREATE_REPLICATED_VOLUME), volume);
-            case Command.CreateForEveryHost(var volume) ->
+            case ClusterCommand.RemoveNode(var node) -> Fields.writeNode(out.writeByte(REMOVE_NODE), node);
+            case VolumeCommand.CreateVolume c -> writeCreateVolume(out, c);
+            case SnapshotCommand.CreateForEveryHost(var volume) ->
                     write(out.writeByte(CREATE_FOR_EVERY_HOST), volume);
-            case Command.ResealVolumeKey(var volume, var expected, var key) -> {
+            case VolumeCommand.ResealVolumeKey(var volume, var expected, var key) -> {
                 out.writeByte(RESEAL_VOLUME_KEY).writeLong(volume.value());
                 SealedCodec.write(out, expected);
                 SealedCodec.write(out, key);
             }
-            case Command.DeleteVolume(var volume, long epoch) ->
+            case VolumeCommand.DeleteVolume(var volume, long epoch) ->
                     out.writeByte(DELETE_VOLUME).writeLong(volume.value()).writeLong(epoch);
-            case Command.GrowVolume(var volume, long expected, long bytes) ->
+            case VolumeCommand.GrowVolume(var volume, long expected, long bytes) ->
                     out.writeByte(GROW_VOLUME)
                             .writeLong(volume.value())
                             .writeLong(expected)
                             .writeLong(bytes);
-            case Command.ShrinkVolume(
+            case VolumeCommand.ShrinkVolume(
                             var volume,
                             long epoch,
                             long expected,
@@ -326,12 +321,12 @@ public final class CommandCodec {
                 Fields.writeText(out.writeLong(expected).writeLong(bytes), keep);
                 out.writeLong(millis);
             }
-            case Command.TakeSnapshots(var parts, var name, long millis) -> {
+            case SnapshotCommand.TakeSnapshots(var parts, var name, long millis) -> {
                 LayersCodec.writeParts(out.writeByte(TAKE_SNAPSHOTS), parts);
                 Fields.writeText(out, name);
                 out.writeLong(millis);
             }
-            case Command.ChangeSnapshot(var volume, long layer, var name, var protect) -> {
+            case SnapshotCommand.ChangeSnapshot(var volume, long layer, var name, var protect) -> {
                 boolean isBoth = name.isPresent() && protect.isPresent();
                 out.writeByte(isBoth ? CHANGE_SNAPSHOT : CHANGE_PART_OF_SNAPSHOT)
                         .writeLong(volume.value())
@@ -342,195 +337,196 @@ public final class CommandCodec {
                 name.ifPresent(text -> Fields.writeText(out, text));
                 protect.ifPresent(out::writeBoolean);
             }
-            case Command.DeleteSnapshot(var volume, long layer) ->
+            case SnapshotCommand.DeleteSnapshot(var volume, long layer) ->
                     out.writeByte(DELETE_SNAPSHOT).writeLong(volume.value()).writeLong(layer);
-            case Command.TakeCopyPoint(var volume, long epoch, CopyPointKey.Clear(var key)) -> {
+            case SnapshotCommand.TakeCopyPoint(var volume, long epoch, CopyPointKey.Clear(var key)) -> {
                 out.writeByte(TAKE_COPY_POINT).writeLong(volume.value()).writeLong(epoch);
                 Fields.writeSecret(out, key);
             }
-            case Command.TakeCopyPoint(var volume, long epoch, CopyPointKey.Closed(var key)) -> {
+            case SnapshotCommand.TakeCopyPoint(var volume, long epoch, CopyPointKey.Closed(var key)) -> {
                 out.writeByte(TAKE_SEALED_COPY_POINT).writeLong(volume.value()).writeLong(epoch);
                 SealedCodec.write(out, key);
             }
-            case Command.EndCopyPoint(var volume, long layer, boolean isOver) ->
+            case SnapshotCommand.EndCopyPoint(var volume, long layer, boolean isOver) ->
                     out.writeByte(END_COPY_POINT)
                             .writeLong(volume.value())
                             .writeLong(layer)
                             .writeBoolean(isOver);
-            case Command.RollBack(var volume, long epoch, long layer, var name, long millis) -> {
+            case SnapshotCommand.RollBack(var volume, long epoch, long layer, var name, long millis) -> {
                 out.writeByte(ROLL_BACK).writeLong(volume.value()).writeLong(epoch);
                 Fields.writeText(out.writeLong(layer), name);
                 out.writeLong(millis);
             }
-            case Command.FormatVolume(var volume, long epoch, long layer) ->
+            case SnapshotCommand.FormatVolume(var volume, long epoch, long layer) ->
                     out.writeByte(FORMAT_VOLUME)
                             .writeLong(volume.value())
                             .writeLong(epoch)
                             .writeLong(layer);
-            case Command.CloneVolume(var name, var source, long layer, var owner, int lun) -> {
+            case SnapshotCommand.CloneVolume(var name, var source, long layer, var owner, int lun) -> {
                 Fields.writeText(out.writeByte(CLONE_VOLUME), name);
                 out.writeLong(source.value()).writeLong(layer);
                 Fields.writeProcess(out, owner);
                 out.writeInt(lun);
             }
-            case Command.LimitVolume(var volume, var limits) ->
+            case VolumeCommand.LimitVolume(var volume, var limits) ->
                     QosCodec.writeLimits(
                             out.writeByte(LIMIT_VOLUME).writeLong(volume.value()), limits);
-            case Command.SetSchedule(var schedule) ->
+            case SnapshotCommand.SetSchedule(var schedule) ->
                     ScheduleCodec.write(out.writeByte(SET_SCHEDULE), schedule);
-            case Command.DeleteSchedule(var name) ->
+            case SnapshotCommand.DeleteSchedule(var name) ->
                     Fields.writeText(out.writeByte(DELETE_SCHEDULE), name);
-            case Command.NoteSchedule(var name, long doneMillis) -> {
+            case SnapshotCommand.NoteSchedule(var name, long doneMillis) -> {
                 Fields.writeText(out.writeByte(NOTE_SCHEDULE), name);
                 out.writeLong(doneMillis);
             }
-            case Command.BeginImport c -> {
+            case VolumeCommand.BeginImport c -> {
                 out.writeByte(BEGIN_IMPORT).writeLong(c.volume().value());
                 Wire.writeUuid(out.writeLong(c.expectedAccessEpoch()), c.stream());
                 out.writeLong(c.base());
             }
-            case Command.NoteImport c -> {
+            case VolumeCommand.NoteImport c -> {
                 Wire.writeUuid(
                         out.writeByte(NOTE_IMPORT).writeLong(c.volume().value()), c.stream());
                 out.writeBoolean(c.isChecked()).writeLong(c.position());
             }
-            case Command.FinishImport c -> {
+            case VolumeCommand.FinishImport c -> {
                 out.writeByte(FINISH_IMPORT).writeLong(c.volume().value());
                 Wire.writeUuid(out.writeLong(c.expectedAccessEpoch()), c.stream());
                 Fields.writeText(out, c.snapshot());
                 Wire.writeUuid(out, c.origin());
                 out.writeLong(c.millis());
             }
-            case Command.CancelImport c -> {
+            case VolumeCommand.CancelImport c -> {
                 out.writeByte(CANCEL_IMPORT).writeLong(c.volume().value());
                 Wire.writeUuid(out.writeLong(c.expectedAccessEpoch()), c.stream());
             }
-            case Command.CompressPool(int pool, var compression) ->
+            case ClusterCommand.CompressPool(int pool, var compression) ->
                     PoolCodec.writeCompression(
                             out.writeByte(COMPRESS_POOL).writeInt(pool), compression);
-            case Command.HardenVolume(var volume, long epoch) ->
+            case VolumeCommand.HardenVolume(var volume, long epoch) ->
                     out.writeByte(HARDEN_VOLUME).writeLong(volume.value()).writeLong(epoch);
-            case Command.DeletePool(int pool) -> out.writeByte(DELETE_POOL).writeInt(pool);
-            case Command.LimitPool(int pool, var limits) ->
+            case ClusterCommand.DeletePool(int pool) -> out.writeByte(DELETE_POOL).writeInt(pool);
+            case ClusterCommand.LimitPool(int pool, var limits) ->
                     QosCodec.writeLimits(out.writeByte(LIMIT_POOL).writeInt(pool), limits);
-            case Command.TakeOwnership(var volume, long epoch, var owner) -> {
+            case VolumeCommand.TakeOwnership(var volume, long epoch, var owner) -> {
                 out.writeByte(TAKE_OWNERSHIP).writeLong(volume.value()).writeLong(epoch);
                 Fields.writeProcess(out, owner);
             }
-            case Command.MoveOwnership(var volume, long epoch, var owner) -> {
+            case VolumeCommand.MoveOwnership(var volume, long epoch, var owner) -> {
                 out.writeByte(MOVE_OWNERSHIP).writeLong(volume.value()).writeLong(epoch);
                 Fields.writeProcess(out, owner);
             }
-            case Command.ChangeReservations(var volume, long epoch, var change) -> {
+            case VolumeCommand.ChangeReservations(var volume, long epoch, var change) -> {
                 out.writeByte(CHANGE_RESERVATIONS).writeLong(volume.value()).writeLong(epoch);
                 ReservationCodec.writeChange(out, change);
             }
-            case Command.CreateHost(var host) -> Fields.writeText(out.writeByte(CREATE_HOST), host);
-            case Command.SetChap(var host, var chap) -> {
+            case HostCommand.CreateHost(var host) -> Fields.writeText(out.writeByte(CREATE_HOST), host);
+            case HostCommand.SetChap(var host, var chap) -> {
                 Fields.writeText(out.writeByte(SET_CHAP), host);
                 Fields.writeChap(out, chap);
             }
-            case Command.SetNvmeKeys(var host, var expected, var keys) -> {
+            case HostCommand.SetNvmeKeys(var host, var expected, var keys) -> {
                 Fields.writeText(out.writeByte(SET_NVME_KEYS), host);
                 SealedCodec.writeNvmeKeys(out, expected);
                 SealedCodec.writeNvmeKeys(out, keys);
             }
-            case Command.ClaimControllerRange(var node) ->
+            case ClusterCommand.ClaimControllerRange(var node) ->
                     Fields.writeNode(out.writeByte(CLAIM_CONTROLLER_RANGE), node);
-            case Command.MuteHealth(var mute, long nowMillis) -> {
+            case HealthCommand.MuteHealth(var mute, long nowMillis) -> {
                 HealthMuteCodec.write(out.writeByte(MUTE_HEALTH), mute);
                 out.writeLong(nowMillis);
             }
-            case Command.SetNqn(var host, var nqn, boolean isIts) -> {
+            case HostCommand.SetNqn(var host, var nqn, boolean isIts) -> {
                 Fields.writeText(out.writeByte(SET_NQN), host);
                 Fields.writeText(out, nqn);
                 out.writeBoolean(isIts);
             }
-            case Command.SealChap(var host, var chap) -> {
+            case HostCommand.SealChap(var host, var chap) -> {
                 Fields.writeText(out.writeByte(SEAL_CHAP), host);
                 SealedCodec.writeChap(out, chap);
             }
-            case Command.ResealChap(var host, var expected, var chap) -> {
+            case HostCommand.ResealChap(var host, var expected, var chap) -> {
                 Fields.writeText(out.writeByte(RESEAL_CHAP), host);
                 out.writeBoolean(expected.isPresent());
                 expected.ifPresent(sealed -> SealedCodec.writeChap(out, sealed));
                 SealedCodec.writeChap(out, chap);
             }
-            case Command.DeleteHost(var host) -> Fields.writeText(out.writeByte(DELETE_HOST), host);
-            case Command.MapVolume(var mapping) ->
+            case HostCommand.DeleteHost(var host) -> Fields.writeText(out.writeByte(DELETE_HOST), host);
+            case HostCommand.MapVolume(var mapping) ->
                     Fields.writeMapping(out.writeByte(MAP_VOLUME), mapping);
-            case Command.UnmapVolume(var host, var volume) -> {
+            case HostCommand.UnmapVolume(var host, var volume) -> {
                 Fields.writeText(out.writeByte(UNMAP_VOLUME), host);
                 out.writeLong(volume.value());
             }
-            case Command.CreateHostGroup(var group) ->
+            case HostCommand.CreateHostGroup(var group) ->
                     Fields.writeText(out.writeByte(CREATE_HOST_GROUP), group);
-            case Command.DeleteHostGroup(var group) ->
+            case HostCommand.DeleteHostGroup(var group) ->
                     Fields.writeText(out.writeByte(DELETE_HOST_GROUP), group);
-            case Command.JoinHostGroup(var group, var host) -> {
+            case HostCommand.JoinHostGroup(var group, var host) -> {
                 Fields.writeText(out.writeByte(JOIN_HOST_GROUP), group);
                 Fields.writeText(out, host);
             }
-            case Command.LeaveHostGroup(var group, var host) -> {
+            case HostCommand.LeaveHostGroup(var group, var host) -> {
                 Fields.writeText(out.writeByte(LEAVE_HOST_GROUP), group);
                 Fields.writeText(out, host);
             }
-            case Command.MapVolumeToGroup(var group, var volume, int lun) -> {
+            case HostCommand.MapVolumeToGroup(var group, var volume, int lun) -> {
                 Fields.writeText(out.writeByte(MAP_VOLUME_TO_GROUP), group);
                 out.writeLong(volume.value()).writeInt(lun);
             }
-            case Command.UnmapVolumeFromGroup(var group, var volume) -> {
+            case HostCommand.UnmapVolumeFromGroup(var group, var volume) -> {
                 Fields.writeText(out.writeByte(UNMAP_VOLUME_FROM_GROUP), group);
                 out.writeLong(volume.value());
             }
-            case Command.RenameVolume(var volume, var expected, var name) -> {
+            case VolumeCommand.RenameVolume(var volume, var expected, var name) -> {
                 out.writeByte(RENAME_VOLUME).writeLong(volume.value());
                 Fields.writeText(out, expected);
                 Fields.writeText(out, name);
             }
-            case Command.LabelVolume(var volume, var labels, var removed) -> {
+            case VolumeCommand.LabelVolume(var volume, var labels, var removed) -> {
                 out.writeByte(LABEL_VOLUME).writeLong(volume.value());
                 TraitsCodec.writeLabels(out, labels);
                 TraitsCodec.writeKeys(out, removed);
             }
-            case Command.TrashVolume(var volume, long epoch, long millis) ->
+            case VolumeCommand.TrashVolume(var volume, long epoch, long millis) ->
                     out.writeByte(TRASH_VOLUME)
                             .writeLong(volume.value())
                             .writeLong(epoch)
                             .writeLong(millis);
-            case Command.RestoreVolume(var volume, var name) -> {
+            case VolumeCommand.RestoreVolume(var volume, var name) -> {
                 out.writeByte(RESTORE_VOLUME).writeLong(volume.value());
                 Fields.writeText(out, name);
             }
-            case Command.PurgeVolume(var volume, long millis) ->
+            case VolumeCommand.PurgeVolume(var volume, long millis) ->
                     out.writeByte(PURGE_VOLUME).writeLong(volume.value()).writeLong(millis);
-            case Command.MapToEveryHost(var volume, int lun) ->
+            case HostCommand.MapToEveryHost(var volume, int lun) ->
                     out.writeByte(MAP_TO_EVERY_HOST).writeLong(volume.value()).writeInt(lun);
-            case Command.UnmapFromEveryHost(var volume) ->
+            case HostCommand.UnmapFromEveryHost(var volume) ->
                     out.writeByte(UNMAP_FROM_EVERY_HOST).writeLong(volume.value());
-            case Command.AgeTrash(var parts) ->
+            case VolumeCommand.AgeTrash(var parts) ->
                     TraitsCodec.writeAged(out.writeByte(AGE_TRASH), parts);
-            case Command.CreateToken(var token) ->
+            case AccessCommand.CreateToken(var token) ->
                     AccessCodec.writeToken(out.writeByte(CREATE_TOKEN), token);
-            case Command.ReleaseVolumes(var volumes) ->
+            case ClusterCommand.ReleaseVolumes(var volumes) ->
                     RecoveryCodec.writeVolumes(out.writeByte(RELEASE_VOLUMES), volumes);
-            case Command.FinishRecovery() -> out.writeByte(FINISH_RECOVERY);
-            case Command.RevokeToken(var name) ->
+            case ClusterCommand.FinishRecovery() -> out.writeByte(FINISH_RECOVERY);
+            case AccessCommand.RevokeToken(var name) ->
                     Fields.writeText(out.writeByte(REVOKE_TOKEN), name);
-            case Command.SetNodeKey(var node, var expected, var key) -> {
+            case AccessCommand.SetNodeKey(var node, var expected, var key) -> {
                 Fields.writeNode(out.writeByte(SET_NODE_KEY), node);
                 Fields.writeText(out, expected);
                 Fields.writeText(out, key);
             }
-            case Command.Administer(var request, var change) -> {
+            case AccessCommand.Administer(var request, var change) -> {
                 writeRequest(out, request, ADMINISTER, ADMINISTER_WITH_TOKEN);
                 write(out, change);
             }
-            case Command.ConcludeRequest(var request, int status, var answer) -> {
+            case AccessCommand.ConcludeRequest(var request, int status, var answer) -> {
                 writeRequest(out, request, CONCLUDE_REQUEST, CONCLUDE_WITH_TOKEN);
                 out.writeShort(status);
                 AdministrationCodec.writeAnswer(out, answer);
             }
+ default -> throw new IllegalArgumentException("no encoding for " + command.getClass());
         }
     }
 
@@ -554,8 +550,25 @@ public final class CommandCodec {
         }
     }
 
-    private static Command.CreateVolume readCreateVolume(ByteBuf in) {
-        return new Command.CreateVolume(
+    /** Each option is a command that encloses the rest. */
+    private static void writeCreateVolume(ByteBuf out, VolumeCommand.CreateVolume c) {
+        if (!c.labels().isEmpty()) {
+            ProtoCommandCodec.write(out.writeByte(PROTOBUF), c);
+            return;
+        }
+        if (c.isForEveryHost()) { out.writeByte(CREATE_FOR_EVERY_HOST); }
+        if (c.durability() == Durability.REPLICATED) { out.writeByte(CREATE_REPLICATED_VOLUME); }
+        c.key().ifPresent(key -> SealedCodec.write(out.writeByte(CREATE_ENCRYPTED_VOLUME), key));
+        Fields.writeText(out.writeByte(CREATE_VOLUME), c.name());
+        Fields.writeText(out, c.pool());
+        out.writeLong(c.bytes()).writeInt(c.chunkBytes()).writeInt(c.logicalBlockBytes());
+        out.writeInt(c.base());
+        Fields.writeProcess(out, c.owner());
+        out.writeInt(c.anyHostLun());
+    }
+
+    private static VolumeCommand.CreateVolume readCreateVolume(ByteBuf in) {
+        return new VolumeCommand.CreateVolume(
                 Fields.readText(in),
                 Fields.readText(in),
                 Wire.readLong(in),
@@ -570,18 +583,18 @@ public final class CommandCodec {
         int kind = Wire.readByte(in);
         return switch (kind) {
             case PROTOBUF -> ProtoCommandCodec.read(in);
-            case INITIALIZE_CLUSTER -> new Command.InitializeCluster(Wire.readUuid(in));
-            case REGISTER_NODE -> new Command.RegisterNode(Fields.readNodeRecord(in));
+            case INITIALIZE_CLUSTER -> new ClusterCommand.InitializeCluster(Wire.readUuid(in));
+            case REGISTER_NODE -> new ClusterCommand.RegisterNode(Fields.readNodeRecord(in));
             case ANNOUNCE -> readAnnounce(in);
-            case FINALIZE_UPGRADE -> new Command.FinalizeUpgrade(Wire.readInt(in));
+            case FINALIZE_UPGRADE -> new ClusterCommand.FinalizeUpgrade(Wire.readInt(in));
             case SET_ADMIN_STATE ->
-                    new Command.SetAdminState(
+                    new ClusterCommand.SetAdminState(
                             Fields.readNode(in), Fields.readAdminState(in), JobCodec.readStamp(in));
-            case START_JOB -> new Command.StartJob(JobCodec.readKind(in), JobCodec.readStamp(in));
+            case START_JOB -> new JobCommand.StartJob(JobCodec.readKind(in), JobCodec.readStamp(in));
             case CHANGE_JOB ->
-                    new Command.ChangeJob(Wire.readLong(in), readWish(in), JobCodec.readStamp(in));
+                    new JobCommand.ChangeJob(Wire.readLong(in), readWish(in), JobCodec.readStamp(in));
             case ADVANCE_JOB ->
-                    new Command.AdvanceJob(
+                    new JobCommand.AdvanceJob(
                             Wire.readLong(in),
                             Wire.readLong(in),
                             JobCodec.readState(in),
@@ -589,41 +602,41 @@ public final class CommandCodec {
                             Wire.readLong(in),
                             Fields.readText(in),
                             JobCodec.readStamp(in));
-            case FINISH_GROUP -> new Command.FinishGroup(Wire.readLong(in), Fields.readPg(in));
+            case FINISH_GROUP -> new JobCommand.FinishGroup(Wire.readLong(in), Fields.readPg(in));
             case FREEZE_FOR_MOVE ->
-                    new Command.FreezeForMove(
+                    new JobCommand.FreezeForMove(
                             Wire.readLong(in),
                             Wire.readLong(in),
                             CopyPointCodec.readKey(in),
                             Wire.readBoolean(in));
             case FINISH_LAYER ->
-                    new Command.FinishLayer(
+                    new JobCommand.FinishLayer(
                             Wire.readLong(in), Fields.readPg(in), Wire.readLong(in));
             case CHANGE_SETTINGS ->
-                    new Command.ChangeSettings(
+                    new JobCommand.ChangeSettings(
                             JobCodec.readSettings(in), JobCodec.readSettings(in));
             case CHANGE_SETTINGS_AND_ALUA -> readSettingsAndAlua(in);
             case CHANGE_SETTINGS_AND_TRASH -> {
-                Command.ChangeSettings change = readSettingsAndAlua(in);
-                yield new Command.ChangeSettings(
+                JobCommand.ChangeSettings change = readSettingsAndAlua(in);
+                yield new JobCommand.ChangeSettings(
                         change.expected().withTrash(TraitsCodec.readTrash(in)),
                         change.wanted().withTrash(TraitsCodec.readTrash(in)));
             }
             case CREATE_POOL -> readCreatePool(in, Compression.NONE);
             case CREATE_COMPRESSED_POOL -> readCreatePool(in, PoolCodec.readCompression(in));
             case COMPRESS_POOL ->
-                    new Command.CompressPool(Wire.readInt(in), PoolCodec.readCompression(in));
+                    new ClusterCommand.CompressPool(Wire.readInt(in), PoolCodec.readCompression(in));
             case HARDEN_VOLUME ->
-                    new Command.HardenVolume(Fields.readVolume(in), Wire.readLong(in));
-            case DELETE_POOL -> new Command.DeletePool(Wire.readInt(in));
+                    new VolumeCommand.HardenVolume(Fields.readVolume(in), Wire.readLong(in));
+            case DELETE_POOL -> new ClusterCommand.DeletePool(Wire.readInt(in));
             case RECONFIGURE_GROUP -> {
                 PgId pg = Fields.readPg(in);
                 long epoch = Wire.readLong(in);
                 ProcessId proposer = Fields.readProcess(in);
-                yield new Command.ReconfigureGroup(pg, epoch, proposer, readChange(in));
+                yield new ClusterCommand.ReconfigureGroup(pg, epoch, proposer, readChange(in));
             }
             case RETARGET_GROUP ->
-                    new Command.RetargetGroup(
+                    new ClusterCommand.RetargetGroup(
                             Fields.readPg(in), readPlacement(in), readPlacement(in));
             case SET_NODE -> {
                 NodeId node = Fields.readNode(in);
@@ -633,53 +646,53 @@ public final class CommandCodec {
                                 : OptionalInt.empty();
                 Optional<String> domain =
                         Wire.readBoolean(in) ? Optional.of(Fields.readText(in)) : Optional.empty();
-                yield new Command.SetNode(node, weight, domain);
+                yield new ClusterCommand.SetNode(node, weight, domain);
             }
             case REPLACE_NODE ->
-                    new Command.ReplaceNode(
+                    new ClusterCommand.ReplaceNode(
                             Fields.readNode(in), Fields.readNode(in), JobCodec.readStamp(in));
-            case RETURN_NODE -> new Command.ReturnNode(Fields.readNodeRecord(in));
-            case REGISTER_NODE_WITH_NVME -> new Command.RegisterNode(NvmeCodec.readNode(in));
-            case RETURN_NODE_WITH_NVME -> new Command.ReturnNode(NvmeCodec.readNode(in));
-            case REGISTER_NODE_WITH_PORTALS -> new Command.RegisterNode(PortalCodec.readNode(in));
-            case RETURN_NODE_WITH_PORTALS -> new Command.ReturnNode(PortalCodec.readNode(in));
-            case REMOVE_NODE -> new Command.RemoveNode(Fields.readNode(in));
+            case RETURN_NODE -> new ClusterCommand.ReturnNode(Fields.readNodeRecord(in));
+            case REGISTER_NODE_WITH_NVME -> new ClusterCommand.RegisterNode(NvmeCodec.readNode(in));
+            case RETURN_NODE_WITH_NVME -> new ClusterCommand.ReturnNode(NvmeCodec.readNode(in));
+            case REGISTER_NODE_WITH_PORTALS -> new ClusterCommand.RegisterNode(PortalCodec.readNode(in));
+            case RETURN_NODE_WITH_PORTALS -> new ClusterCommand.ReturnNode(PortalCodec.readNode(in));
+            case REMOVE_NODE -> new ClusterCommand.RemoveNode(Fields.readNode(in));
             case CREATE_VOLUME -> readCreateVolume(in);
             case CREATE_ENCRYPTED_VOLUME -> {
                 Sealed key = SealedCodec.read(in);
                 if (Wire.readByte(in) != CREATE_VOLUME) {
                     throw new WireFormatException("an encrypted volume is not created");
                 }
-                yield new Command.CreateEncryptedVolume(readCreateVolume(in), key);
+                yield readCreateVolume(in).encrypted(key);
             }
             case CREATE_REPLICATED_VOLUME -> {
                 int created = in.isReadable() ? in.getByte(in.readerIndex()) : 0;
                 if (created != CREATE_VOLUME && created != CREATE_ENCRYPTED_VOLUME) {
                     throw new WireFormatException("a replicated volume is not created");
                 }
-                yield new Command.CreateReplicatedVolume(read(in));
+                yield ((VolumeCommand.CreateVolume) read(in)).with(Durability.REPLICATED);
             }
             case CREATE_FOR_EVERY_HOST ->
                     switch (in.isReadable() ? in.getByte(in.readerIndex()) : 0) {
                         case CREATE_VOLUME,
                                 CREATE_ENCRYPTED_VOLUME,
-                                CREATE_REPLICATED_VOLUME,
-                                CLONE_VOLUME ->
-                                new Command.CreateForEveryHost(read(in));
+                                CREATE_REPLICATED_VOLUME -> ((VolumeCommand.CreateVolume) read(in)).forEveryHost(true);
+ case CLONE_VOLUME ->
+                                new SnapshotCommand.CreateForEveryHost(read(in));
                         default ->
                                 throw new WireFormatException(
                                         "no volume is created for every host");
                     };
             case RESEAL_VOLUME_KEY ->
-                    new Command.ResealVolumeKey(
+                    new VolumeCommand.ResealVolumeKey(
                             Fields.readVolume(in), SealedCodec.read(in), SealedCodec.read(in));
             case DELETE_VOLUME ->
-                    new Command.DeleteVolume(Fields.readVolume(in), Wire.readLong(in));
+                    new VolumeCommand.DeleteVolume(Fields.readVolume(in), Wire.readLong(in));
             case GROW_VOLUME ->
-                    new Command.GrowVolume(
+                    new VolumeCommand.GrowVolume(
                             Fields.readVolume(in), Wire.readLong(in), Wire.readLong(in));
             case SHRINK_VOLUME ->
-                    new Command.ShrinkVolume(
+                    new VolumeCommand.ShrinkVolume(
                             Fields.readVolume(in),
                             Wire.readLong(in),
                             Wire.readLong(in),
@@ -687,10 +700,10 @@ public final class CommandCodec {
                             Fields.readText(in),
                             Wire.readLong(in));
             case TAKE_SNAPSHOTS ->
-                    new Command.TakeSnapshots(
+                    new SnapshotCommand.TakeSnapshots(
                             LayersCodec.readParts(in), Fields.readText(in), Wire.readLong(in));
             case CHANGE_SNAPSHOT ->
-                    new Command.ChangeSnapshot(
+                    new SnapshotCommand.ChangeSnapshot(
                             Fields.readVolume(in),
                             Wire.readLong(in),
                             Fields.readText(in),
@@ -700,60 +713,60 @@ public final class CommandCodec {
                 long layer = Wire.readLong(in);
                 boolean hasName = Wire.readBoolean(in);
                 boolean hasProtection = Wire.readBoolean(in);
-                yield new Command.ChangeSnapshot(
+                yield new SnapshotCommand.ChangeSnapshot(
                         volume,
                         layer,
                         hasName ? Optional.of(Fields.readText(in)) : Optional.empty(),
                         hasProtection ? Optional.of(Wire.readBoolean(in)) : Optional.empty());
             }
             case DELETE_SNAPSHOT ->
-                    new Command.DeleteSnapshot(Fields.readVolume(in), Wire.readLong(in));
+                    new SnapshotCommand.DeleteSnapshot(Fields.readVolume(in), Wire.readLong(in));
             case TAKE_COPY_POINT ->
-                    new Command.TakeCopyPoint(
+                    new SnapshotCommand.TakeCopyPoint(
                             Fields.readVolume(in),
                             Wire.readLong(in),
                             new CopyPointKey.Clear(Fields.readSecret(in)));
             case TAKE_SEALED_COPY_POINT ->
-                    new Command.TakeCopyPoint(
+                    new SnapshotCommand.TakeCopyPoint(
                             Fields.readVolume(in),
                             Wire.readLong(in),
                             new CopyPointKey.Closed(SealedCodec.read(in)));
             case END_COPY_POINT ->
-                    new Command.EndCopyPoint(
+                    new SnapshotCommand.EndCopyPoint(
                             Fields.readVolume(in), Wire.readLong(in), Wire.readBoolean(in));
             case ROLL_BACK ->
-                    new Command.RollBack(
+                    new SnapshotCommand.RollBack(
                             Fields.readVolume(in),
                             Wire.readLong(in),
                             Wire.readLong(in),
                             Fields.readText(in),
                             Wire.readLong(in));
             case FORMAT_VOLUME ->
-                    new Command.FormatVolume(
+                    new SnapshotCommand.FormatVolume(
                             Fields.readVolume(in), Wire.readLong(in), Wire.readLong(in));
             case CLONE_VOLUME ->
-                    new Command.CloneVolume(
+                    new SnapshotCommand.CloneVolume(
                             Fields.readText(in),
                             Fields.readVolume(in),
                             Wire.readLong(in),
                             Fields.readProcess(in),
                             Wire.readInt(in));
             case LIMIT_VOLUME ->
-                    new Command.LimitVolume(Fields.readVolume(in), QosCodec.readLimits(in));
+                    new VolumeCommand.LimitVolume(Fields.readVolume(in), QosCodec.readLimits(in));
             case BEGIN_IMPORT ->
-                    new Command.BeginImport(
+                    new VolumeCommand.BeginImport(
                             Fields.readVolume(in),
                             Wire.readLong(in),
                             Wire.readUuid(in),
                             Wire.readLong(in));
             case NOTE_IMPORT ->
-                    new Command.NoteImport(
+                    new VolumeCommand.NoteImport(
                             Fields.readVolume(in),
                             Wire.readUuid(in),
                             Wire.readBoolean(in),
                             Wire.readLong(in));
             case FINISH_IMPORT ->
-                    new Command.FinishImport(
+                    new VolumeCommand.FinishImport(
                             Fields.readVolume(in),
                             Wire.readLong(in),
                             Wire.readUuid(in),
@@ -761,87 +774,87 @@ public final class CommandCodec {
                             Wire.readUuid(in),
                             Wire.readLong(in));
             case CANCEL_IMPORT ->
-                    new Command.CancelImport(
+                    new VolumeCommand.CancelImport(
                             Fields.readVolume(in), Wire.readLong(in), Wire.readUuid(in));
-            case LIMIT_POOL -> new Command.LimitPool(Wire.readInt(in), QosCodec.readLimits(in));
-            case SET_SCHEDULE -> new Command.SetSchedule(ScheduleCodec.read(in));
-            case DELETE_SCHEDULE -> new Command.DeleteSchedule(Fields.readText(in));
-            case NOTE_SCHEDULE -> new Command.NoteSchedule(Fields.readText(in), Wire.readLong(in));
+            case LIMIT_POOL -> new ClusterCommand.LimitPool(Wire.readInt(in), QosCodec.readLimits(in));
+            case SET_SCHEDULE -> new SnapshotCommand.SetSchedule(ScheduleCodec.read(in));
+            case DELETE_SCHEDULE -> new SnapshotCommand.DeleteSchedule(Fields.readText(in));
+            case NOTE_SCHEDULE -> new SnapshotCommand.NoteSchedule(Fields.readText(in), Wire.readLong(in));
             case TAKE_OWNERSHIP ->
-                    new Command.TakeOwnership(
+                    new VolumeCommand.TakeOwnership(
                             Fields.readVolume(in), Wire.readLong(in), Fields.readProcess(in));
             case MOVE_OWNERSHIP ->
-                    new Command.MoveOwnership(
+                    new VolumeCommand.MoveOwnership(
                             Fields.readVolume(in), Wire.readLong(in), Fields.readProcess(in));
             case CHANGE_RESERVATIONS ->
-                    new Command.ChangeReservations(
+                    new VolumeCommand.ChangeReservations(
                             Fields.readVolume(in),
                             Wire.readLong(in),
                             ReservationCodec.readChange(in));
-            case CREATE_HOST -> new Command.CreateHost(Fields.readText(in));
-            case SET_CHAP -> new Command.SetChap(Fields.readText(in), Fields.readChap(in));
-            case SEAL_CHAP -> new Command.SealChap(Fields.readText(in), SealedCodec.readChap(in));
+            case CREATE_HOST -> new HostCommand.CreateHost(Fields.readText(in));
+            case SET_CHAP -> new HostCommand.SetChap(Fields.readText(in), Fields.readChap(in));
+            case SEAL_CHAP -> new HostCommand.SealChap(Fields.readText(in), SealedCodec.readChap(in));
             case RESEAL_CHAP ->
-                    new Command.ResealChap(
+                    new HostCommand.ResealChap(
                             Fields.readText(in),
                             Wire.readBoolean(in)
                                     ? Optional.of(SealedCodec.readChap(in))
                                     : Optional.empty(),
                             SealedCodec.readChap(in));
             case SET_NVME_KEYS ->
-                    new Command.SetNvmeKeys(
+                    new HostCommand.SetNvmeKeys(
                             Fields.readText(in),
                             SealedCodec.readNvmeKeys(in),
                             SealedCodec.readNvmeKeys(in));
-            case CLAIM_CONTROLLER_RANGE -> new Command.ClaimControllerRange(Fields.readNode(in));
-            case MUTE_HEALTH -> new Command.MuteHealth(HealthMuteCodec.read(in), Wire.readLong(in));
+            case CLAIM_CONTROLLER_RANGE -> new ClusterCommand.ClaimControllerRange(Fields.readNode(in));
+            case MUTE_HEALTH -> new HealthCommand.MuteHealth(HealthMuteCodec.read(in), Wire.readLong(in));
             case SET_NQN ->
-                    new Command.SetNqn(
+                    new HostCommand.SetNqn(
                             Fields.readText(in), Fields.readText(in), Wire.readBoolean(in));
-            case DELETE_HOST -> new Command.DeleteHost(Fields.readText(in));
-            case MAP_VOLUME -> new Command.MapVolume(Fields.readMapping(in));
+            case DELETE_HOST -> new HostCommand.DeleteHost(Fields.readText(in));
+            case MAP_VOLUME -> new HostCommand.MapVolume(Fields.readMapping(in));
             case UNMAP_VOLUME ->
-                    new Command.UnmapVolume(Fields.readText(in), Fields.readVolume(in));
-            case CREATE_HOST_GROUP -> new Command.CreateHostGroup(Fields.readText(in));
-            case DELETE_HOST_GROUP -> new Command.DeleteHostGroup(Fields.readText(in));
+                    new HostCommand.UnmapVolume(Fields.readText(in), Fields.readVolume(in));
+            case CREATE_HOST_GROUP -> new HostCommand.CreateHostGroup(Fields.readText(in));
+            case DELETE_HOST_GROUP -> new HostCommand.DeleteHostGroup(Fields.readText(in));
             case JOIN_HOST_GROUP ->
-                    new Command.JoinHostGroup(Fields.readText(in), Fields.readText(in));
+                    new HostCommand.JoinHostGroup(Fields.readText(in), Fields.readText(in));
             case LEAVE_HOST_GROUP ->
-                    new Command.LeaveHostGroup(Fields.readText(in), Fields.readText(in));
+                    new HostCommand.LeaveHostGroup(Fields.readText(in), Fields.readText(in));
             case MAP_VOLUME_TO_GROUP ->
-                    new Command.MapVolumeToGroup(
+                    new HostCommand.MapVolumeToGroup(
                             Fields.readText(in), Fields.readVolume(in), Wire.readInt(in));
             case UNMAP_VOLUME_FROM_GROUP ->
-                    new Command.UnmapVolumeFromGroup(Fields.readText(in), Fields.readVolume(in));
+                    new HostCommand.UnmapVolumeFromGroup(Fields.readText(in), Fields.readVolume(in));
             case RENAME_VOLUME ->
-                    new Command.RenameVolume(
+                    new VolumeCommand.RenameVolume(
                             Fields.readVolume(in), Fields.readText(in), Fields.readText(in));
             case LABEL_VOLUME ->
-                    new Command.LabelVolume(
+                    new VolumeCommand.LabelVolume(
                             Fields.readVolume(in),
                             TraitsCodec.readLabels(in),
                             TraitsCodec.readKeys(in));
             case TRASH_VOLUME ->
-                    new Command.TrashVolume(
+                    new VolumeCommand.TrashVolume(
                             Fields.readVolume(in), Wire.readLong(in), Wire.readLong(in));
             case RESTORE_VOLUME ->
-                    new Command.RestoreVolume(Fields.readVolume(in), Fields.readText(in));
-            case PURGE_VOLUME -> new Command.PurgeVolume(Fields.readVolume(in), Wire.readLong(in));
+                    new VolumeCommand.RestoreVolume(Fields.readVolume(in), Fields.readText(in));
+            case PURGE_VOLUME -> new VolumeCommand.PurgeVolume(Fields.readVolume(in), Wire.readLong(in));
             case MAP_TO_EVERY_HOST ->
-                    new Command.MapToEveryHost(Fields.readVolume(in), Wire.readInt(in));
-            case UNMAP_FROM_EVERY_HOST -> new Command.UnmapFromEveryHost(Fields.readVolume(in));
-            case AGE_TRASH -> new Command.AgeTrash(TraitsCodec.readAged(in));
-            case CREATE_TOKEN -> new Command.CreateToken(AccessCodec.readToken(in));
-            case RELEASE_VOLUMES -> new Command.ReleaseVolumes(RecoveryCodec.readVolumes(in));
-            case FINISH_RECOVERY -> new Command.FinishRecovery();
-            case REVOKE_TOKEN -> new Command.RevokeToken(Fields.readText(in));
+                    new HostCommand.MapToEveryHost(Fields.readVolume(in), Wire.readInt(in));
+            case UNMAP_FROM_EVERY_HOST -> new HostCommand.UnmapFromEveryHost(Fields.readVolume(in));
+            case AGE_TRASH -> new VolumeCommand.AgeTrash(TraitsCodec.readAged(in));
+            case CREATE_TOKEN -> new AccessCommand.CreateToken(AccessCodec.readToken(in));
+            case RELEASE_VOLUMES -> new ClusterCommand.ReleaseVolumes(RecoveryCodec.readVolumes(in));
+            case FINISH_RECOVERY -> new ClusterCommand.FinishRecovery();
+            case REVOKE_TOKEN -> new AccessCommand.RevokeToken(Fields.readText(in));
             case SET_NODE_KEY ->
-                    new Command.SetNodeKey(
+                    new AccessCommand.SetNodeKey(
                             Fields.readNode(in), Fields.readText(in), Fields.readText(in));
             case ADMINISTER, ADMINISTER_WITH_TOKEN ->
                     readAdminister(in, kind == ADMINISTER_WITH_TOKEN);
             case CONCLUDE_REQUEST, CONCLUDE_WITH_TOKEN ->
-                    new Command.ConcludeRequest(
+                    new AccessCommand.ConcludeRequest(
                             AdministrationCodec.readRequest(in, kind == CONCLUDE_WITH_TOKEN),
                             Wire.readShort(in),
                             AdministrationCodec.readAnswer(in));
@@ -859,10 +872,10 @@ public final class CommandCodec {
         return read(in);
     }
 
-    private static Command.ChangeSettings readSettingsAndAlua(ByteBuf in) {
+    private static JobCommand.ChangeSettings readSettingsAndAlua(ByteBuf in) {
         ClusterSettings expected = JobCodec.readSettings(in);
         ClusterSettings wanted = JobCodec.readSettings(in);
-        return new Command.ChangeSettings(
+        return new JobCommand.ChangeSettings(
                 expected.withExplicitAlua(Wire.readBoolean(in)),
                 wanted.withExplicitAlua(Wire.readBoolean(in)));
     }
@@ -878,7 +891,7 @@ public final class CommandCodec {
                     RETURN_NODE,
                     RETURN_NODE_WITH_NVME,
                     RETURN_NODE_WITH_PORTALS ->
-                    new Command.Announce(read(in), build);
+                    new ClusterCommand.Announce(read(in), build);
             default -> throw new WireFormatException("an announcement without a registration");
         };
     }
@@ -894,7 +907,7 @@ public final class CommandCodec {
                 || kind == CONCLUDE_WITH_TOKEN) {
             throw new WireFormatException("a request within a request");
         }
-        return new Command.Administer(request, read(in));
+        return new AccessCommand.Administer(request, read(in));
     }
 
     private static int code(Wish wish) {
@@ -924,7 +937,7 @@ public final class CommandCodec {
         for (int i = 0; i < count; i++) {
             groups.add(readPlacement(in));
         }
-        return new Command.CreatePool(name, replicas, inSyncMin, compression, groups);
+        return new ClusterCommand.CreatePool(name, replicas, inSyncMin, compression, groups);
     }
 
     private static void writePlacement(ByteBuf out, Placement placement) {

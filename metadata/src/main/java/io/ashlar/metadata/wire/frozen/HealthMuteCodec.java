@@ -1,7 +1,7 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.Wire;
-import io.ashlar.metadata.state.HealthMute;
+import io.ashlar.metadata.health.HealthMute;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,12 +4,12 @@ import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.SnapshotRecord;
-import io.ashlar.metadata.state.VolumeLayers;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeLayers;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -147,18 +147,18 @@ final class LayersCodec {
         return span.until(chunk, block);
     }
 
-    static void writeParts(ByteBuf out, List<Command.TakeSnapshots.Part> parts) {
+    static void writeParts(ByteBuf out, List<SnapshotCommand.TakeSnapshots.Part> parts) {
         out.writeInt(parts.size());
-        for (Command.TakeSnapshots.Part part : parts) {
+        for (SnapshotCommand.TakeSnapshots.Part part : parts) {
             out.writeLong(part.volume().value()).writeLong(part.expectedAccessEpoch());
         }
     }
 
-    static List<Command.TakeSnapshots.Part> readParts(ByteBuf in) {
+    static List<SnapshotCommand.TakeSnapshots.Part> readParts(ByteBuf in) {
         int count = Wire.readCount(in, Limits.VOLUMES_MAX, PART_BYTES);
-        List<Command.TakeSnapshots.Part> parts = new ArrayList<>(count);
+        List<SnapshotCommand.TakeSnapshots.Part> parts = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            parts.add(new Command.TakeSnapshots.Part(Fields.readVolume(in), Wire.readLong(in)));
+            parts.add(new SnapshotCommand.TakeSnapshots.Part(Fields.readVolume(in), Wire.readLong(in)));
         }
         return List.copyOf(parts);
     }

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.Wire;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.Outcome.Reason;
 import io.netty.buffer.ByteBuf;
 
 /** Outcomes, within snapshots. An unknown outcome is never stored. */

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.Wire;
-import io.ashlar.metadata.state.Compression;
-import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.cluster.Compression;
+import io.ashlar.metadata.cluster.Pool;
 import io.netty.buffer.ByteBuf;
 
 /**

@@ -4,7 +4,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.common.reservation.ReservationCodec;
 import io.ashlar.common.reservation.WriteProtection;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ashlar.metadata.wire.frozen;
 import io.ashlar.common.Build;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Wire;
-import io.ashlar.metadata.state.Versions;
+import io.ashlar.metadata.cluster.Versions;
 import io.netty.buffer.ByteBuf;
 import java.util.TreeMap;
 

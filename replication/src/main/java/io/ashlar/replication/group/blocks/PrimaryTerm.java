@@ -4,7 +4,7 @@ import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.wire.GroupMessage;
 import java.util.List;

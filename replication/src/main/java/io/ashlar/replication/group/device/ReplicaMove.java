@@ -2,9 +2,9 @@ package io.ashlar.replication.group.device;
 
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.StoreOp;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.MoveOutcome;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.replica.GroupContext;
@@ -121,7 +121,7 @@ final class ReplicaMove implements Mirror.Listener {
         environment
                 .metadata()
                 .submit(
-                        new Command.MoveReplica(
+                        new ClusterCommand.MoveReplica(
                                 group.id(),
                                 epoch,
                                 environment.self(),

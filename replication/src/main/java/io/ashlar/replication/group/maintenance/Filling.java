@@ -1,10 +1,10 @@
 package io.ashlar.replication.group.maintenance;
 
+import io.ashlar.metadata.backups.ExternalBase;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ExternalBase;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.group.blocks.BaseBlocks;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.replica.GroupContext;

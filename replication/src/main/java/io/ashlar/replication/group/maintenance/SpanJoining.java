@@ -4,13 +4,13 @@ import io.ashlar.common.LayerSpan;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.command.SpanRules;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.SpanJoins;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.metadata.state.SpanJoins;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.rules.SpanRules;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules.Rule;
@@ -125,7 +125,7 @@ public final class SpanJoining implements MaintenanceTask {
         }
         Round round =
                 new Round(
-                        new Command.JoinSpans(id, pool.id(), pool.pgCount(), vacancies),
+                        new VolumeCommand.JoinSpans(id, pool.id(), pool.pgCount(), vacancies),
                         view.index());
         rounds.put(id, round);
         round.proceed();
@@ -133,7 +133,7 @@ public final class SpanJoining implements MaintenanceTask {
 
     /** The confirmations for one command. */
     private final class Round {
-        private final Command.JoinSpans command;
+        private final VolumeCommand.JoinSpans command;
         private final long index;
 
         /** The requests in flight and the timers of retries, by group. */
@@ -141,7 +141,7 @@ public final class SpanJoining implements MaintenanceTask {
 
         private int asked;
 
-        Round(Command.JoinSpans command, long index) {
+        Round(VolumeCommand.JoinSpans command, long index) {
             this.command = command;
             this.index = index;
             this.asked = environment.rules().has(Rule.JOIN_CONFIRMED) ? 0 : command.groups();

@@ -2,8 +2,8 @@ package io.ashlar.replication.group.primary;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.wire.GroupMessage.ReconcileReply;

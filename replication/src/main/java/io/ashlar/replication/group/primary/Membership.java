@@ -1,11 +1,11 @@
 package io.ashlar.replication.group.primary;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.PgConfig;
-import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.catchup.Learner;
 import io.ashlar.replication.group.replica.GroupContext;

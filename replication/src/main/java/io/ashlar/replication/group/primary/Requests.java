@@ -11,7 +11,7 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.StageTimes.Span;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules.Rule;

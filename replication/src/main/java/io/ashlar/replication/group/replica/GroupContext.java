@@ -7,18 +7,18 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Striping;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.CachedWrites;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Durability;
-import io.ashlar.metadata.state.JobKind;
-import io.ashlar.metadata.state.JobRecord;
-import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.PoolMoves;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.VolumeChanges;
@@ -125,7 +125,7 @@ public final class GroupContext {
         environment
                 .metadata()
                 .submit(
-                        new Command.FinishGroup(job, id),
+                        new JobCommand.FinishGroup(job, id),
                         shard,
                         outcome -> {
                             if (outcome instanceof Outcome.Unknown) {
@@ -141,7 +141,7 @@ public final class GroupContext {
         environment
                 .metadata()
                 .submit(
-                        new Command.FinishLayer(job, id, layer),
+                        new JobCommand.FinishLayer(job, id, layer),
                         shard,
                         outcome -> {
                             if (outcome instanceof Outcome.Unknown) {

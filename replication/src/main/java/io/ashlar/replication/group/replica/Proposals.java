@@ -3,11 +3,11 @@ package io.ashlar.replication.group.replica;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
-import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.Member;
-import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,7 +158,7 @@ public final class Proposals {
         environment
                 .metadata()
                 .submit(
-                        new Command.ReconfigureGroup(
+                        new ClusterCommand.ReconfigureGroup(
                                 pg, proposal.expectedEpoch, environment.self(), proposal.change),
                         shard,
                         outcome -> {

@@ -1,9 +1,9 @@
 package io.ashlar.replication.group.shared;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.metadata.state.PgConfig;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 

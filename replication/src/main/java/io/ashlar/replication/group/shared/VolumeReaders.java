@@ -3,7 +3,7 @@ package io.ashlar.replication.group.shared;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;

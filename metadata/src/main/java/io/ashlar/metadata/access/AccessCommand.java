@@ -1,0 +1,64 @@
+package io.ashlar.metadata.access;
+
+import io.ashlar.common.Check;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.model.Command;
+
+/** The commands for tokens, node keys and the audit log. */
+public sealed interface AccessCommand extends Command {
+    /** Adds an API token without recording its creator. */
+    record CreateToken(ApiToken token) implements AccessCommand {
+        public CreateToken {
+            Check.argument(token.creator().isEmpty(), "only IssueToken records a creator");
+        }
+    }
+
+    /**
+     * Adds an API token with its creator. Rejected if the creator has been revoked.
+     *
+     * @param creatorHash of the creator's secret; empty if the creator is a node or its local token
+     */
+    record IssueToken(ApiToken token, String creatorHash) implements AccessCommand, Version2 {}
+
+    /** Deletes an API token, and keeps the tokens that it created. */
+    record RevokeToken(String name) implements AccessCommand {}
+
+    /**
+     * Deletes an API token and all that it created, directly or not.
+     *
+     * @param spared a descendant that is kept, with its own descendants; empty for none
+     */
+    record RevokeTokenTree(String name, String spared) implements AccessCommand, Version2 {}
+
+    /**
+     * Records the key that a node authenticates with, and revokes its former one.
+     *
+     * @param expected the former key; empty if there is none
+     */
+    record SetNodeKey(NodeId node, String expected, String key) implements AccessCommand {}
+
+    /**
+     * A change requested through the administration API: applied once per idempotency key, and
+     * recorded in the audit log. Its outcome is that of the change; a retry gets the first outcome.
+     */
+    record Administer(AdminRequest request, Command change) implements AccessCommand, Request {
+        public Administer {
+            Command.checkIsNoRequest(change);
+        }
+
+        @Override
+        public int formatVersion() {
+            return change.formatVersion();
+        }
+    }
+
+    /**
+     * Records the response to a completed API request. A request that submitted no command gets its
+     * audit entry here.
+     *
+     * @param status of HTTP, 200 to 299
+     * @param answer the response for retries; empty if it is too long to keep, or if there is none
+     */
+    record ConcludeRequest(AdminRequest request, int status, String answer) implements AccessCommand, Request {}
+
+}

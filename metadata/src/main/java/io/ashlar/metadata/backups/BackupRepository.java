@@ -1,0 +1,66 @@
+package io.ashlar.metadata.backups;
+
+import io.ashlar.common.crypt.Sealed;
+import io.ashlar.metadata.model.Limits;
+import java.util.stream.Stream;
+
+/**
+ * Where backups are stored. The fields for S3 are empty for a directory.
+ *
+ * @param caCertificates in PEM format
+ * @param secrets the repository's key, followed by the secret access key and, with a session token,
+ *     a line feed and that token
+ */
+public record BackupRepository(
+        String name,
+        String url,
+        String endpoint,
+        String region,
+        String accessKeyId,
+        String caCertificates,
+        Sealed secrets,
+        Options options) {
+    /**
+     * Anything but {@link #NONE} needs format version 3.
+     *
+     * @param usesCredentialChain whether each node finds credentials in its own environment
+     * @param usesVirtualHost whether the bucket is a part of the endpoint's host name
+     */
+    public record Options(
+            boolean hasSessionToken, boolean usesCredentialChain, boolean usesVirtualHost) {
+        public static final Options NONE = new Options(false, false, false);
+    }
+
+    /** With only the fields of format version 2. */
+    public BackupRepository(
+            String name,
+            String url,
+            String endpoint,
+            String region,
+            String accessKeyId,
+            String caCertificates,
+            Sealed secrets) {
+        this(name, url, endpoint, region, accessKeyId, caCertificates, secrets, Options.NONE);
+    }
+
+    public int formatVersion() {
+        return options.equals(Options.NONE) ? 2 : 3;
+    }
+
+    /** Format version 3 refuses any other repository. */
+    public boolean isWithinLimits() {
+        return Stream.of(url, endpoint, region, accessKeyId)
+                        .allMatch(text -> text.length() <= Limits.BACKUP_ADDRESS_MAX)
+                && secrets.box().length() <= Limits.BACKUP_SECRETS_BYTES_MAX;
+    }
+
+    /** What the secrets of a repository are sealed for. */
+    public static String purpose(String name) {
+        return "backup repository " + name;
+    }
+
+    public BackupRepository with(Sealed others) {
+        return new BackupRepository(
+                name, url, endpoint, region, accessKeyId, caCertificates, others, options);
+    }
+}

@@ -1,0 +1,188 @@
+package io.ashlar.metadata.backups;
+
+import io.ashlar.common.Check;
+import io.ashlar.metadata.model.Limits;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The progress of a policy. The leader, the worker and the API change it by compare-and-set.
+ *
+ * @param series where its backups are in the repository
+ * @param sinceMillis when the series began
+ * @param dueMillis the last scheduled time that was handled
+ * @param isRequested whether a backup should start as soon as possible
+ * @param running present exactly while the task is a backup
+ * @param last the newest committed backup
+ * @param error of the last attempt; empty after a success
+ * @param damagedRuns retained backups that cannot be restored completely
+ * @param repositoryBytes what the series occupies
+ * @param ledger anything but {@link Ledger#NONE} needs format version 3
+ */
+public record BackupStatus(
+        UUID series,
+        long sinceMillis,
+        long nextRun,
+        long dueMillis,
+        boolean isRequested,
+        Optional<BackupTask> task,
+        Optional<BackupRun> running,
+        Optional<BackupRun> last,
+        Verification verification,
+        String error,
+        SortedSet<Long> damagedRuns,
+        long repositoryBytes,
+        Ledger ledger) {
+    /**
+     * What the cluster knows about the repository, so that it notices a loss of all objects.
+     *
+     * @param retainedRuns of this series
+     * @param lostBackups the ids of backups of former series that the repository has lost
+     * @param unreadable which data the newest backup lacks, because the cluster could not read it
+     * @param isDeletionDenied whether the repository has refused the last pruning
+     */
+    public record Ledger(
+            SortedSet<Long> retainedRuns,
+            SortedSet<String> lostBackups,
+            String unreadable,
+            boolean isDeletionDenied) {
+        public static final Ledger NONE =
+                new Ledger(Collections.emptySortedSet(), Collections.emptySortedSet(), "", false);
+
+        public Ledger {
+            unreadable = printable(unreadable);
+        }
+
+        public Ledger withRuns(SortedSet<Long> retained, boolean isDenied) {
+            return new Ledger(retained, lostBackups, unreadable, isDenied);
+        }
+
+        public Ledger withLost(SortedSet<String> ids) {
+            return new Ledger(retainedRuns, ids, unreadable, isDeletionDenied);
+        }
+
+        public Ledger withUnreadable(String text) {
+            return new Ledger(retainedRuns, lostBackups, text, isDeletionDenied);
+        }
+    }
+
+    /**
+     * A verification yields to backups, and continues after them.
+     *
+     * @param isOpen whether one is requested or incomplete
+     * @param cursor the last pack that it has checked, with its series if that is a former one;
+     *     empty for none
+     * @param doneMillis when the last one completed; 0 for never
+     */
+    public record Verification(boolean isOpen, String cursor, long doneMillis) {
+        public Verification opened() {
+            return new Verification(true, cursor, doneMillis);
+        }
+    }
+
+    public BackupStatus {
+        Check.argument(
+                running.isPresent()
+                        == task.filter(each -> each.kind() == BackupTask.Kind.BACKUP).isPresent(),
+                "a run without its task");
+        error = printable(error);
+    }
+
+    private static String printable(String text) {
+        return text.codePoints()
+                .limit(Limits.BACKUP_ERROR_MAX)
+                .map(c -> Character.isISOControl(c) ? ' ' : c)
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
+    }
+
+    public int formatVersion() {
+        return ledger.equals(Ledger.NONE) ? 2 : 3;
+    }
+
+    /** Format version 3 refuses any other status. */
+    public boolean isWithinLimits() {
+        List<BackupRun> runs = Stream.concat(running.stream(), last.stream()).toList();
+        return Stream.of(damagedRuns, ledger.retainedRuns, ledger.lostBackups)
+                        .allMatch(set -> set.size() <= Limits.BACKUP_RUNS_MAX)
+                && runs.stream()
+                        .allMatch(run -> run.layers().size() <= Limits.VOLUMES_PER_BACKUP_MAX)
+                && Stream.of(
+                                runs.stream().map(BackupRun::object),
+                                ledger.lostBackups.stream(),
+                                Stream.of(verification.cursor))
+                        .flatMap(ids -> ids)
+                        .allMatch(id -> id.length() <= Limits.NAME_MAX);
+    }
+
+    /** A new series, whose first backup is requested. */
+    public static BackupStatus begin(UUID series, long nowMillis) {
+        return new BackupStatus(
+                series,
+                nowMillis,
+                1,
+                nowMillis,
+                true,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                new Verification(false, "", 0),
+                "",
+                Collections.emptySortedSet(),
+                0,
+                Ledger.NONE);
+    }
+
+    public BackupStatus with(Consumer<Draft> change) {
+        Draft next = new Draft(this);
+        change.accept(next);
+        return new BackupStatus(
+                series,
+                sinceMillis,
+                next.nextRun,
+                next.dueMillis,
+                next.isRequested,
+                next.task,
+                next.running,
+                next.last,
+                next.verification,
+                next.error,
+                next.damagedRuns,
+                next.repositoryBytes,
+                next.ledger);
+    }
+
+    /** A mutable copy. */
+    public static final class Draft {
+        public long nextRun;
+        public long dueMillis;
+        public boolean isRequested;
+        public Optional<BackupTask> task;
+        public Optional<BackupRun> running;
+        public Optional<BackupRun> last;
+        public Verification verification;
+        public String error;
+        public SortedSet<Long> damagedRuns;
+        public long repositoryBytes;
+        public Ledger ledger;
+
+        private Draft(BackupStatus from) {
+            nextRun = from.nextRun;
+            dueMillis = from.dueMillis;
+            isRequested = from.isRequested;
+            task = from.task;
+            running = from.running;
+            last = from.last;
+            verification = from.verification;
+            error = from.error;
+            damagedRuns = from.damagedRuns;
+            repositoryBytes = from.repositoryBytes;
+            ledger = from.ledger;
+        }
+    }
+}

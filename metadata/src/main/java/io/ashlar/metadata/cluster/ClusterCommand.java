@@ -1,0 +1,233 @@
+package io.ashlar.metadata.cluster;
+
+import io.ashlar.common.Build;
+import io.ashlar.common.Check;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.QosLimits;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** The commands for nodes, pools, placement groups, upgrades and recoveries. */
+public sealed interface ClusterCommand extends Command {
+    /**
+     * Sets how many nodes vote in Raft. The leader then changes the voters one at a time.
+     *
+     * @param count 1, 3, 5 or 7, and at most the number of nodes; 0 to unset it
+     */
+    record SetVoters(int count) implements ClusterCommand, Version2 {}
+
+    /**
+     * Splits every group of a pool (docs/protocol.md, "Splits").
+     *
+     * @param groups the new number of groups: a higher power of two
+     */
+    record SplitPool(int pool, int groups) implements ClusterCommand, Version2 {}
+
+    /**
+     * Changes a pool's number of replicas; the planner then adds or removes them. A higher minimum
+     * would stop writes, so it takes effect only as far as every group has that many members. The
+     * control loop raises it to the rest with {@link RaiseInSyncMin}.
+     */
+    record SetReplicas(int pool, int replicas, int inSyncMin) implements ClusterCommand, Version2 {}
+
+    /** Raises a pool's minimum towards the one that {@link SetReplicas} asked for. */
+    record RaiseInSyncMin(int pool) implements ClusterCommand, Version2 {}
+
+    /**
+     * Binds a member to another device of its node, in a configuration at {@code epoch + 1}. With
+     * its present device, this only ends the epoch.
+     *
+     * @param member the member's process, which proposes this
+     */
+    record MoveReplica(PgId pg, long expectedEpoch, ProcessId member, DeviceId device)
+            implements ClusterCommand, Version2 {}
+
+    /** Records scrub progress. Groups of which the node is no longer primary are ignored. */
+    record NoteScrubs(NodeId primary, SortedMap<PgId, ScrubMark> marks) implements ClusterCommand, Version2 {
+        public NoteScrubs {
+            marks = Collections.unmodifiableSortedMap(new TreeMap<>(marks));
+        }
+    }
+
+    /** Starts or ends the drain of one device. Its node moves the replicas to its other devices. */
+    record DrainDevice(NodeId node, DeviceId device, boolean isDraining) implements ClusterCommand, Version2 {}
+
+    /** Replaces a node's NVMe/RDMA portals. Rejected unless the process is the registered one. */
+    record SetRdmaPortals(ProcessId process, List<String> portals) implements ClusterCommand, Version2 {
+        public SetRdmaPortals {
+            portals = List.copyOf(portals);
+        }
+    }
+
+    /** Gives the cluster its identity; rejected if it has another one. */
+    record InitializeCluster(UUID clusterId) implements ClusterCommand {}
+
+    /**
+     * Registers a process. A new incarnation is not a member of any configuration by registering.
+     */
+    record RegisterNode(NodeRecord node) implements ClusterCommand {}
+
+    /**
+     * Registers a process whose node has been registered before. Rejected if the node has been
+     * removed since, because its directories belong to a former member.
+     */
+    record ReturnNode(NodeRecord node) implements ClusterCommand {}
+
+    /**
+     * Registers a process together with its build, so that no upgrade is finalized in between.
+     * Refused if the build does not support the active format version.
+     *
+     * @param registration a {@link RegisterNode} or {@link ReturnNode}
+     */
+    record Announce(Command registration, Build build) implements ClusterCommand {
+        public Announce {
+            Check.argument(
+                    registration instanceof RegisterNode || registration instanceof ReturnNode,
+                    "an announcement without a registration");
+        }
+
+        public NodeId node() {
+            return registration instanceof RegisterNode(var node)
+                    ? node.id()
+                    : ((ReturnNode) registration).node().id();
+        }
+
+        @Override
+        public int formatVersion() {
+            return registration.formatVersion();
+        }
+    }
+
+    /**
+     * Makes a format version the active one, if every node last registered with a build that
+     * supports it. Changes nothing if that version or a newer one is active.
+     */
+    record FinalizeUpgrade(int format) implements ClusterCommand {}
+
+    /**
+     * Cordons or drains a node, or makes it active again. Draining starts a job unless one is open;
+     * any other state cancels that job. The result's value is the job's id, or 0.
+     */
+    record SetAdminState(NodeId node, NodeRecord.AdminState state, JobStamp stamp)
+            implements ClusterCommand {}
+
+    /** Drains a node in favor of a named successor. The result's value is the drain's job id. */
+    record ReplaceNode(NodeId node, NodeId heir, JobStamp stamp) implements ClusterCommand {}
+
+    /**
+     * Sets a node's weight or failure domain, or both.
+     *
+     * @param weight 0 for the capacity of its devices; if absent it stays
+     * @param failureDomain empty for the one of its configuration; if absent it stays
+     */
+    record SetNode(NodeId node, OptionalInt weight, Optional<String> failureDomain)
+            implements ClusterCommand {}
+
+    /**
+     * Removes a node that holds nothing and is no group's target. It can register again with empty
+     * directories.
+     */
+    record RemoveNode(NodeId node) implements ClusterCommand {}
+
+    /**
+     * Creates a pool with its placement groups, at epoch 1. Each group's first members are the
+     * registered processes of its targets, with a device of each.
+     *
+     * @param groups what the planner chose, {@code pgCount} of them, in order
+     */
+    record CreatePool(
+            String name,
+            int replicas,
+            int inSyncMin,
+            Compression compression,
+            List<Placement> groups)
+            implements ClusterCommand {
+        /** A pool without compression. */
+        public CreatePool(String name, int replicas, int inSyncMin, List<Placement> groups) {
+            this(name, replicas, inSyncMin, Compression.NONE, groups);
+        }
+    }
+
+    /** Sets the compression for blocks written to a pool from now on. */
+    record CompressPool(int pool, Compression compression) implements ClusterCommand {}
+
+    /** Removes a pool without volumes, and its groups. */
+    record DeletePool(int pool) implements ClusterCommand {}
+
+    /**
+     * Changes a group's configuration to {@code epoch + 1}.
+     *
+     * @param expectedEpoch the present epoch
+     * @param proposer the proposing process; it must be its node's registered incarnation
+     */
+    record ReconfigureGroup(PgId pg, long expectedEpoch, ProcessId proposer, Change change)
+            implements ClusterCommand {
+        public sealed interface Change {
+            /** The primary removes unresponsive members. */
+            record Remove(SortedSet<NodeId> nodes) implements Change {}
+
+            /**
+             * The primary adds a learner that has caught up durably.
+             *
+             * @param targetsIndex of the targets under which the catch-up began; they must be
+             *     unchanged
+             */
+            record Add(Member member, long targetsIndex) implements Change {}
+
+            /** The primary hands its role to another member; the membership is unchanged. */
+            record HandOver(NodeId to) implements Change {}
+
+            /**
+             * A secondary whose grace period has expired takes over, and removes the former
+             * primary.
+             */
+            record Petition() implements Change {}
+
+            /**
+             * A returning process of a node that was a member when the whole configuration went
+             * down becomes primary, with its device unchanged. Members are then all nodes of the
+             * last configuration that have come back with another incarnation and the same device,
+             * as registered when the command is applied.
+             */
+            record Lead() implements Change {}
+
+            /**
+             * Like {@link Lead}, by a node that may have lost the last acknowledged writes ({@code CachedWrites}), because the nodes that may have them have been away too long. It
+             * becomes the only member.
+             */
+            record LeadAlone() implements Change {}
+        }
+    }
+
+    /** Sets a group's target replicas and preferred primary. Does not change the epoch. */
+    record RetargetGroup(PgId pg, Placement expected, Placement wanted) implements ClusterCommand {}
+
+    /** Sets the combined QoS limits of all volumes of a pool. */
+    record LimitPool(int pool, QosLimits limits) implements ClusterCommand {}
+
+    /** Gives a node a free range of NVMe controller ids, unless it has one. */
+    record ClaimControllerRange(NodeId node) implements ClusterCommand {}
+
+    /** Lets hosts see volumes that a recovery holds. */
+    record ReleaseVolumes(List<VolumeId> volumes) implements ClusterCommand {
+        public ReleaseVolumes {
+            volumes = List.copyOf(volumes);
+        }
+    }
+
+    /** Ends a recovery, so that space is freed again. */
+    record FinishRecovery() implements ClusterCommand {}
+
+}

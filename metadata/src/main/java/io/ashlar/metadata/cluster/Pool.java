@@ -1,0 +1,50 @@
+package io.ashlar.metadata.cluster;
+
+import io.ashlar.common.Striping;
+
+/**
+ * A pool of placement groups.
+ *
+ * @param id from 1
+ * @param name unique
+ * @param striping its number of groups, which splits raise
+ * @param replicas wanted members of a group, 1 to 5
+ * @param inSyncMin below it a group takes no writes
+ * @param inSyncMinWanted higher than {@code inSyncMin} until every group has that many members
+ * @param compression of what is written from now on; may change
+ */
+public record Pool(
+        int id,
+        String name,
+        Striping striping,
+        int replicas,
+        int inSyncMin,
+        int inSyncMinWanted,
+        Compression compression) {
+    /** A new pool. */
+    public Pool(
+            int id,
+            String name,
+            int pgCount,
+            int replicas,
+            int inSyncMin,
+            Compression compression) {
+        this(id, name, Striping.of(pgCount), replicas, inSyncMin, inSyncMin, compression);
+    }
+
+    public int pgCount() {
+        return striping.count();
+    }
+
+    public Pool with(Compression changed) {
+        return new Pool(id, name, striping, replicas, inSyncMin, inSyncMinWanted, changed);
+    }
+
+    public Pool with(Striping changed) {
+        return new Pool(id, name, changed, replicas, inSyncMin, inSyncMinWanted, compression);
+    }
+
+    public Pool withReplicas(int count, int min, int minWanted) {
+        return new Pool(id, name, striping, count, min, minWanted, compression);
+    }
+}

@@ -1,0 +1,352 @@
+package io.ashlar.metadata.cluster.rules;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.ScrubMark;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Step;
+import io.ashlar.metadata.state.CachedWrites;
+import io.ashlar.metadata.state.ControlState;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Rules for changing a placement group's configuration (docs/protocol.md, "Configurations" and
+ * "Restart"). Each rule here keeps a replica out that could lack an acknowledged write, or a
+ * process that could act on a configuration that has been superseded.
+ */
+final class GroupRules {
+    private GroupRules() {}
+
+    static Result reconfigure(Step step, ClusterCommand.ReconfigureGroup command) {
+        return ifCurrent(
+                step,
+                command.pg(),
+                command.expectedEpoch(),
+                command.proposer(),
+                group -> change(step, group, command));
+    }
+
+    static Result moveReplica(Step step, ClusterCommand.MoveReplica command) {
+        return ifCurrent(
+                step,
+                command.pg(),
+                command.expectedEpoch(),
+                command.member(),
+                group -> move(step, group, command.member(), command.device()));
+    }
+
+    static Result noteScrubs(Step step, ClusterCommand.NoteScrubs command) {
+        ControlState state = step.state();
+        TreeMap<PgId, ScrubMark> marks = new TreeMap<>(state.jobs().scrubs());
+        command.marks()
+                .forEach((pg, mark) -> {
+                    PgConfig group = state.placementGroups().get(pg);
+                    if (group != null && group.primary().equals(command.primary())) {
+                        marks.put(pg, mark);
+                    }
+                });
+        return step.applied(state.withJobs(state.jobs().withScrubs(marks)));
+    }
+
+    /** Applies a rule if the group is at the expected epoch, and the proposer is registered. */
+    private static Result ifCurrent(
+            Step step, PgId pg, long epoch, ProcessId proposer, Function<PgConfig, Result> rule) {
+        PgConfig group = step.state().placementGroups().get(pg);
+        if (group == null) {
+            return step.rejected(Reason.NOT_FOUND, "there is no placement group " + pg);
+        }
+        if (group.epoch() != epoch) {
+            return step.rejected(
+                    Reason.STALE,
+                    "placement group "
+                            + group.id()
+                            + " is at epoch "
+                            + group.epoch()
+                            + ", not "
+                            + epoch
+                            + "; reload the state and try again");
+        }
+        if (!step.state().isRegistered(proposer)) {
+            return step.rejected(
+                    Reason.STALE,
+                    proposer + " is not the registered process of its node; register it first");
+        }
+        return rule.apply(group);
+    }
+
+    private static Result change(Step step, PgConfig group, ClusterCommand.ReconfigureGroup command) {
+        return switch (command.change()) {
+            case Change.Remove change -> remove(step, group, command.proposer(), change);
+            case Change.Add change -> add(step, group, command.proposer(), change);
+            case Change.HandOver change -> handOver(step, group, command.proposer(), change);
+            case Change.Petition() -> petition(step, group, command.proposer());
+            case Change.Lead() -> lead(step, group, command.proposer(), false);
+            case Change.LeadAlone() -> lead(step, group, command.proposer(), true);
+        };
+    }
+
+    private static Result remove(
+            Step step, PgConfig group, ProcessId proposer, Change.Remove change) {
+        if (!group.isPrimary(proposer)) {
+            return notPrimary(step, group, proposer);
+        }
+        if (change.nodes().isEmpty() || change.nodes().contains(group.primary())) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "placement group "
+                            + group.id()
+                            + ": remove at least one member, and not the primary; a secondary must take over to replace it");
+        }
+        TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
+        for (NodeId node : change.nodes()) {
+            if (members.remove(node) == null) {
+                return step.rejected(
+                        Reason.INVALID,
+                        "placement group " + group.id() + ": " + node + " is not a member");
+            }
+        }
+        return step.applied(step.state().withGroup(next(step, group, members)));
+    }
+
+    private static Result add(Step step, PgConfig group, ProcessId proposer, Change.Add change) {
+        if (!group.isPrimary(proposer)) {
+            return notPrimary(step, group, proposer);
+        }
+        Member member = change.member();
+        if (group.members().containsKey(member.node())) {
+            return step.rejected(
+                    Reason.EXISTS,
+                    "placement group "
+                            + group.id()
+                            + ": "
+                            + member.node()
+                            + " is a member; remove it before another process of its node joins");
+        }
+        if (!group.targets().contains(member.node())
+                || group.targetsIndex() != change.targetsIndex()) {
+            // A node that was briefly not a target may have dropped its replica.
+            return step.rejected(
+                    Reason.STALE,
+                    "placement group "
+                            + group.id()
+                            + " is planned for "
+                            + group.targets()
+                            + " since "
+                            + group.targetsIndex()
+                            + "; let "
+                            + member.node()
+                            + " restart its catch-up if it is one of them");
+        }
+        NodeRecord node = step.state().nodes().get(member.node());
+        if (node == null
+                || node.incarnation() != member.incarnation()
+                || !node.bootId().equals(member.bootId())
+                || !node.devices().contains(member.device())) {
+            return step.rejected(
+                    Reason.STALE,
+                    "placement group "
+                            + group.id()
+                            + ": "
+                            + member.process()
+                            + " with device "
+                            + member.device()
+                            + " is not what its node registered; let the registered process catch"
+                            + " up");
+        }
+        if (group.members().size() >= Limits.MEMBERS_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "placement group "
+                            + group.id()
+                            + " has "
+                            + Limits.MEMBERS_MAX
+                            + " members; remove one first");
+        }
+        TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
+        members.put(member.node(), member);
+        return step.applied(step.state().withGroup(next(step, group, members)));
+    }
+
+    private static Result move(Step step, PgConfig group, ProcessId proposer, DeviceId device) {
+        Member member = group.members().get(proposer.node());
+        NodeRecord node = step.state().nodes().get(proposer.node());
+        if (member == null
+                || node == null
+                || !group.isMember(proposer)
+                || !(node.devices().contains(device) || member.device().equals(device))) {
+            return step.rejected(
+                    Reason.STALE,
+                    "placement group %s: %s is not a member, or has no device %s; reload the state and try again"
+                            .formatted(group.id(), proposer, device));
+        }
+        TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
+        members.put(
+                member.node(),
+                new Member(member.node(), member.incarnation(), member.bootId(), device));
+        return step.applied(step.state().withGroup(next(step, group, members)));
+    }
+
+    /**
+     * The primary released its lease before proposing this, so there is no wait for it to expire.
+     * It stays a member, and acknowledges the new term like any secondary.
+     */
+    private static Result handOver(
+            Step step, PgConfig group, ProcessId proposer, Change.HandOver change) {
+        if (!group.isPrimary(proposer)) {
+            return notPrimary(step, group, proposer);
+        }
+        Member heir = group.members().get(change.to());
+        if (heir == null || change.to().equals(group.primary())) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "placement group "
+                            + group.id()
+                            + ": "
+                            + change.to()
+                            + " is not one of its secondaries; hand over to a secondary");
+        }
+        if (!step.state().isRegistered(heir.process())) {
+            return step.rejected(
+                    Reason.STALE,
+                    "placement group "
+                            + group.id()
+                            + ": "
+                            + heir.process()
+                            + " has been replaced by another process; remove it first");
+        }
+        return step.applied(step.state().withGroup(led(step, group, change.to(), group.members())));
+    }
+
+    private static Result petition(Step step, PgConfig group, ProcessId proposer) {
+        if (!group.isMember(proposer) || group.isPrimary(proposer)) {
+            return step.rejected(
+                    Reason.STALE,
+                    "placement group "
+                            + group.id()
+                            + ": only a secondary can take over, and "
+                            + proposer
+                            + " is not one");
+        }
+        TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
+        members.remove(group.primary());
+        return step.applied(step.state().withGroup(led(step, group, proposer.node(), members)));
+    }
+
+    /**
+     * The proposer's configured process is gone, since its node has registered another. No write
+     * was acknowledged beyond what its device holds, so it may become primary. The same is true of
+     * other restarted members of the last configuration, so they join immediately and reconcile.
+     * Cached writes are an exception: see {@link CachedWrites}.
+     */
+    private static Result lead(Step step, PgConfig group, ProcessId proposer, boolean isAlone) {
+        Member configured = group.members().get(proposer.node());
+        if (configured == null) {
+            return step.rejected(
+                    Reason.STALE,
+                    "placement group "
+                            + group.id()
+                            + ": "
+                            + proposer.node()
+                            + " was not a member of its last configuration; join as a learner");
+        }
+        TreeMap<NodeId, Member> members = returned(step.state(), group.members());
+        if (!members.containsKey(proposer.node())) {
+            return step.rejected(
+                    Reason.STALE,
+                    "placement group "
+                            + group.id()
+                            + ": "
+                            + proposer
+                            + (configured.incarnation() == proposer.incarnation()
+                                    ? " is still a member; request a takeover instead"
+                                    : " came back without device "
+                                            + configured.device()
+                                            + "; bring that disk back, or join as a learner"));
+        }
+        if (isAlone) {
+            members.keySet().removeIf(node -> !node.equals(proposer.node()));
+            return step.applied(step.state().withGroup(led(step, group, proposer.node(), members)));
+        }
+        String problem = CachedWrites.whyNotLead(step.state(), group, proposer.node());
+        if (problem != null) {
+            return step.rejected(Reason.STALE, "placement group " + group.id() + ": " + problem);
+        }
+        return step.applied(
+                step.state()
+                        .withGroup(
+                                led(
+                                        step,
+                                        group,
+                                        proposer.node(),
+                                        CachedWrites.beside(
+                                                step.state(), group, proposer.node(), members))));
+    }
+
+    /** Members whose node has registered another process that still has the member's device. */
+    private static TreeMap<NodeId, Member> returned(
+            ControlState state, SortedMap<NodeId, Member> last) {
+        TreeMap<NodeId, Member> members = new TreeMap<>();
+        for (Member member : last.values()) {
+            NodeRecord node = state.nodes().get(member.node());
+            if (node != null
+                    && node.incarnation() != member.incarnation()
+                    && node.devices().contains(member.device())) {
+                members.put(
+                        member.node(),
+                        new Member(
+                                member.node(), node.incarnation(), node.bootId(), member.device()));
+            }
+        }
+        return members;
+    }
+
+    /** Another set of members under the same primary. */
+    private static PgConfig next(Step step, PgConfig group, SortedMap<NodeId, Member> members) {
+        return new PgConfig(
+                group.id(),
+                group.epoch() + 1,
+                group.primaryEpoch(),
+                group.primary(),
+                members,
+                group.preferred(),
+                group.targets(),
+                group.targetsIndex(),
+                step.index());
+    }
+
+    /** A new primary, whose term begins with this epoch. */
+    private static PgConfig led(
+            Step step, PgConfig group, NodeId primary, SortedMap<NodeId, Member> members) {
+        return new PgConfig(
+                group.id(),
+                group.epoch() + 1,
+                group.epoch() + 1,
+                primary,
+                members,
+                group.preferred(),
+                group.targets(),
+                group.targetsIndex(),
+                step.index());
+    }
+
+    private static Result notPrimary(Step step, PgConfig group, ProcessId proposer) {
+        return step.rejected(
+                Reason.STALE,
+                "placement group "
+                        + group.id()
+                        + ": only its primary adds and removes members, and "
+                        + proposer
+                        + " is not");
+    }
+}

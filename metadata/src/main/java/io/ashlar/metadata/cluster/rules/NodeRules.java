@@ -1,0 +1,339 @@
+package io.ashlar.metadata.cluster.rules;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.access.Administration;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeRecord.Addresses;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.jobs.rules.JobRules;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Names;
+import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Step;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ControllerRanges;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Commands about the cluster's identity and its nodes. */
+final class NodeRules {
+    private NodeRules() {}
+
+    static Result initialize(Step step, ClusterCommand.InitializeCluster command) {
+        ControlState state = step.state();
+        UUID id = command.clusterId();
+        if (id.getMostSignificantBits() == 0 && id.getLeastSignificantBits() == 0) {
+            return step.rejected(
+                    Reason.INVALID, "the zero UUID cannot name a cluster; generate a random one");
+        }
+        if (!state.isInitialized()) {
+            return step.applied(state.withClusterId(id));
+        }
+        if (state.clusterId().equals(id)) {
+            return step.applied(state);
+        }
+        return step.rejected(
+                Reason.EXISTS,
+                "this is cluster "
+                        + state.clusterId()
+                        + ", not "
+                        + id
+                        + "; a cluster keeps its identity: correct the configuration, or start"
+                        + " with empty directories");
+    }
+
+    /**
+     * Registration alone admits nothing: memberships name an incarnation. The last process to
+     * register counts, whichever started last, since incarnations have no order; a process that
+     * sees itself replaced by an older one of its node registers again.
+     */
+    static Result register(Step step, ClusterCommand.RegisterNode command) {
+        ControlState state = step.state();
+        NodeRecord node = command.node();
+        NodeRecord known = state.nodes().get(node.id());
+        if (known == null && state.nodes().size() >= Limits.NODES_MAX) {
+            return step.rejected(
+                    Reason.INVALID, "the cluster has " + Limits.NODES_MAX + " nodes already");
+        }
+        if (!Names.isName(node.configuredDomain())) {
+            return step.rejected(
+                    Reason.INVALID, node.id() + ": " + noDomain(node.configuredDomain()));
+        }
+        Optional<String> problem = addressProblem(node);
+        if (problem.isPresent()) {
+            return step.rejected(Reason.INVALID, problem.get());
+        }
+        List<DeviceId> devices = node.devices();
+        if (devices.size() > Limits.DEVICES_PER_NODE_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    node.id()
+                            + " lists more than "
+                            + Limits.DEVICES_PER_NODE_MAX
+                            + " devices; correct its list of data directories");
+        }
+        for (long bytes : node.deviceBytes().values()) {
+            if (bytes < 0 || bytes > Limits.DEVICE_BYTES_MAX) {
+                return step.rejected(
+                        Reason.INVALID,
+                        node.id()
+                                + " reports a device of "
+                                + bytes
+                                + " bytes; upgrade the node, or correct 'limits.deviceBytes'");
+            }
+        }
+        for (NodeRecord other : state.nodes().values()) {
+            if (!other.id().equals(node.id())) {
+                for (DeviceId device : devices) {
+                    if (other.devices().contains(device)) {
+                        return step.rejected(
+                                Reason.EXISTS,
+                                "device "
+                                        + device
+                                        + " of "
+                                        + node.id()
+                                        + " belongs to "
+                                        + other.id()
+                                        + "; a copied disk must be reformatted, a moved one first"
+                                        + " removed there");
+                    }
+                }
+            }
+        }
+        // An administrator's settings survive the registration, and so do the RDMA portals, so that
+        // hosts' discovery logs do not change with each restart.
+        return step.applied(
+                state.withNode(
+                        known == null
+                                ? node
+                                : node.with(known.adminState(), known.settings())
+                                        .withControllerRange(known.controllerRange())
+                                        .withRdmaPortals(known.addresses().nvmeRdmaPortals())));
+    }
+
+    static Result setRdmaPortals(Step step, ClusterCommand.SetRdmaPortals command) {
+        NodeRecord known = step.state().nodes().get(command.process().node());
+        if (known == null || !known.process().equals(command.process())) {
+            return step.rejected(
+                    Reason.NOT_FOUND, command.process() + " is not registered; restart the node");
+        }
+        NodeRecord node = known.withRdmaPortals(command.portals());
+        return addressProblem(node)
+                .map(problem -> step.rejected(Reason.INVALID, problem))
+                .orElseGet(() -> step.applied(step.state().withNode(node)));
+    }
+
+    static Result claimControllerRange(Step step, ClusterCommand.ClaimControllerRange command) {
+        ControlState state = step.state();
+        NodeRecord node = state.nodes().get(command.node());
+        if (node == null) {
+            return noNode(step, command.node());
+        }
+        if (ControllerRanges.of(state, node.id()).isPresent()) {
+            return step.applied(state);
+        }
+        OptionalInt range = ControllerRanges.free(state);
+        if (range.isEmpty()) {
+            return step.rejected(
+                    Reason.IN_USE,
+                    "other nodes have all "
+                            + ControllerRanges.COUNT
+                            + " ranges of NVMe controller ids; remove one");
+        }
+        return step.applied(state.withNode(node.withControllerRange(range.getAsInt())));
+    }
+
+    static Result returnNode(Step step, ClusterCommand.ReturnNode command) {
+        NodeRecord node = command.node();
+        if (!step.state().nodes().containsKey(node.id())) {
+            return step.rejected(
+                    Reason.NOT_FOUND,
+                    node.id()
+                            + " was removed from the cluster; to rejoin, empty its metadata and"
+                            + " data directories first");
+        }
+        return register(step, new ClusterCommand.RegisterNode(node));
+    }
+
+    static Result setAdminState(Step step, ClusterCommand.SetAdminState command) {
+        NodeRecord node = step.state().nodes().get(command.node());
+        if (node == null) {
+            return noNode(step, command.node());
+        }
+        NodeRecord plain = withHeir(node, Optional.empty());
+        Step named = step.on(step.state().withNode(plain));
+        return switch (command.state()) {
+            case DRAINING -> JobRules.drain(named, plain, command.stamp());
+            case ACTIVE, CORDONED -> JobRules.endDrain(named, plain, command);
+        };
+    }
+
+    private static NodeRecord withHeir(NodeRecord node, Optional<NodeId> heir) {
+        return node.with(node.adminState(), node.settings().withHeir(heir));
+    }
+
+    static Result replace(Step step, ClusterCommand.ReplaceNode command) {
+        NodeRecord node = step.state().nodes().get(command.node());
+        NodeRecord heir = step.state().nodes().get(command.heir());
+        if (node == null || heir == null) {
+            return noNode(step, node == null ? command.node() : command.heir());
+        }
+        if (node.id().equals(heir.id())
+                || heir.adminState() != NodeRecord.AdminState.ACTIVE
+                || heir.devices().isEmpty()) {
+            return step.rejected(
+                    Reason.INVALID,
+                    heir.id()
+                            + " cannot take the place of "
+                            + node.id()
+                            + "; name another node that is active and has a data device");
+        }
+        NodeRecord replaced = withHeir(node, Optional.of(heir.id()));
+        Step named = step.on(step.state().withNode(replaced));
+        return JobRules.drain(named, replaced, command.stamp());
+    }
+
+    static Result set(Step step, ClusterCommand.SetNode command) {
+        NodeRecord node = step.state().nodes().get(command.node());
+        if (node == null) {
+            return noNode(step, command.node());
+        }
+        int weight = command.weight().orElse(node.settings().weight());
+        if (weight < 0 || weight > Limits.WEIGHT_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "weight "
+                            + weight
+                            + " is not between 1 and "
+                            + Limits.WEIGHT_MAX
+                            + "; 0 stands for the capacity of the node's devices, and 'ashlar node"
+                            + " drain' empties a node");
+        }
+        String domain = command.failureDomain().orElse(node.settings().failureDomain());
+        if (!domain.isEmpty() && !Names.isName(domain)) {
+            return step.rejected(Reason.INVALID, node.id() + ": " + noDomain(domain));
+        }
+        NodeRecord.Settings settings =
+                new NodeRecord.Settings(
+                        weight, domain, node.settings().heir(), node.settings().drainingDevices());
+        return step.applied(step.state().withNode(node.with(node.adminState(), settings)));
+    }
+
+    /** Also forgets draining devices that the node no longer has, which bounds the set. */
+    static Result drainDevice(Step step, ClusterCommand.DrainDevice command) {
+        NodeRecord node = step.state().nodes().get(command.node());
+        if (node == null) {
+            return noNode(step, command.node());
+        }
+        if (!node.devices().contains(command.device())) {
+            return step.rejected(
+                    Reason.NOT_FOUND,
+                    "%s has no working device %s; 'ashlar node show' lists its devices"
+                            .formatted(node.id(), command.device()));
+        }
+        TreeSet<DeviceId> draining = new TreeSet<>(node.settings().drainingDevices());
+        draining.retainAll(node.devices());
+        draining.remove(command.device());
+        if (command.isDraining()) {
+            draining.add(command.device());
+        }
+        if (draining.containsAll(node.devices())) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "%s has no other device for these replicas; add a disk to it, or drain the whole node"
+                            .formatted(node.id()));
+        }
+        return step.applied(step.state().withNode(node.withDrainingDevices(draining)));
+    }
+
+    static Result setVoters(Step step, ClusterCommand.SetVoters command) {
+        ControlState state = step.state();
+        int count = command.count();
+        if (!Administration.isVoterCount(count)) {
+            return step.rejected(
+                    Reason.INVALID, count + " is not a number of voters; use 1, 3, 5 or 7");
+        }
+        if (count > state.nodes().size()) {
+            return step.rejected(
+                    Reason.INVALID,
+                    count
+                            + " voters need as many nodes, and there are "
+                            + state.nodes().size()
+                            + "; add nodes first");
+        }
+        return step.applied(state.withAdministration(state.administration().withVoters(count)));
+    }
+
+    private static String noDomain(String label) {
+        return "failure domain " + Names.quoted(label) + " is not a valid name; " + Names.NAME_RULE;
+    }
+
+    private static Result noNode(Step step, NodeId node) {
+        return step.rejected(
+                Reason.NOT_FOUND,
+                "there is no " + node + "; list the nodes and correct the id, or start it first");
+    }
+
+    /** Rejected while the node holds anything; the message says what is left. */
+    static Result remove(Step step, ClusterCommand.RemoveNode command) {
+        ControlState state = step.state();
+        NodeId node = command.node();
+        // A node that joined and never started has only a key.
+        if (!state.nodes().containsKey(node) && !state.access().nodeKeys().containsKey(node)) {
+            return noNode(step, node);
+        }
+        long held = 0;
+        for (PgConfig group : state.placementGroups().values()) {
+            if (group.members().containsKey(node) || group.targets().contains(node)) {
+                held++;
+            }
+        }
+        long owned =
+                state.volumes().values().stream()
+                        .filter(volume -> volume.owner().node().equals(node))
+                        .count();
+        if (held > 0 || owned > 0) {
+            return step.rejected(
+                    Reason.IN_USE,
+                    node
+                            + " still has "
+                            + held
+                            + " placement groups and owns "
+                            + owned
+                            + " volumes; drain it first, and remove it when it is empty");
+        }
+        return step.applied(state.withoutNode(node));
+    }
+
+    private static Optional<String> addressProblem(NodeRecord node) {
+        Addresses addresses = node.addresses();
+        if (Stream.of(
+                        addresses.iscsiPortals(),
+                        addresses.nvmePortals(),
+                        addresses.nvmeRdmaPortals())
+                .anyMatch(portals -> portals.size() > Limits.PORTALS_MAX)) {
+            return Optional.of(
+                    node.id()
+                            + " lists more than "
+                            + Limits.PORTALS_MAX
+                            + " portals for a protocol; correct its addresses");
+        }
+        List<String> all = new ArrayList<>(addresses.iscsiPortals());
+        all.addAll(
+                List.of(addresses.data(), addresses.liveness(), addresses.raft(), addresses.api()));
+        all.addAll(addresses.nvmePortals());
+        all.addAll(addresses.nvmeRdmaPortals());
+        return all.stream()
+                .filter(address -> !Names.isWord(address, Limits.ADDRESS_MAX))
+                .findFirst()
+                .map(bad -> node.id() + ": " + Names.quoted(bad) + " is not a host:port address");
+    }
+}

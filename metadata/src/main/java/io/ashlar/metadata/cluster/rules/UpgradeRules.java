@@ -1,0 +1,96 @@
+package io.ashlar.metadata.cluster.rules;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Versions;
+import io.ashlar.metadata.jobs.rules.VolumeJobs;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Step;
+import io.ashlar.metadata.state.ControlState;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Commands about format versions. Nodes of different builds must get the same results, so these
+ * rules never look at what this build supports.
+ */
+public final class UpgradeRules {
+    /** This many fit in a rejection's message together with the remedy. */
+    private static final int NAMED_NODES_MAX = 24;
+
+    private UpgradeRules() {}
+
+    /** The rejection of a command that needs a newer format version than the active one. */
+    public static Optional<Outcome.Rejected> refusal(
+            ControlState state, long index, Command command) {
+        int active = state.versions().active();
+        if (command.formatVersion() <= active) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Outcome.Rejected(
+                        index,
+                        Reason.VERSION,
+                        "this needs format version "
+                                + command.formatVersion()
+                                + ", and the cluster uses "
+                                + active
+                                + "; upgrade all nodes, then run 'ashlar upgrade finalize'"));
+    }
+
+    static Result announce(Step step, ClusterCommand.Announce command) {
+        Versions versions = step.state().versions();
+        // Until it is founded, a cluster may still be below the oldest version of its nodes.
+        if (versions.active() > command.build().newestFormat()
+                || (step.state().isFounded() && !command.build().supports(versions.active()))) {
+            return step.rejected(Reason.VERSION, command.build().refusal(versions.active()));
+        }
+        Result result =
+                step.apply(command.registration());
+        if (!(result.outcome() instanceof Outcome.Applied)) {
+            return result;
+        }
+        return step.applied(
+                result.state().withVersions(versions.withBuild(command.node(), command.build())));
+    }
+
+    static Result finalizeUpgrade(Step step, ClusterCommand.FinalizeUpgrade command) {
+        ControlState state = step.state();
+        Versions versions = state.versions();
+        if (command.format() <= versions.active()) {
+            return step.applied(state);
+        }
+        if (state.nodes().isEmpty()) {
+            return step.rejected(Reason.VERSION, "no node has registered; start the nodes first");
+        }
+        List<NodeId> lacking = versions.lacking(command.format(), state.nodes().keySet());
+        if (!lacking.isEmpty()) {
+            return step.rejected(
+                    Reason.VERSION,
+                    "format version "
+                            + command.format()
+                            + " is not supported by "
+                            + named(lacking)
+                            + "; upgrade and start every node, or remove those that are gone");
+        }
+        ControlState next =
+                state.withVersions(versions.withActive(command.format())).at(step.index());
+        return step.applied(command.format() >= 3 ? VolumeJobs.withoutOrphans(next) : next);
+    }
+
+    private static String named(List<NodeId> nodes) {
+        int more = nodes.size() - NAMED_NODES_MAX;
+        return nodes.stream()
+                .limit(NAMED_NODES_MAX)
+                .map(node -> Integer.toString(node.value()))
+                .collect(
+                        Collectors.joining(
+                                ", ",
+                                nodes.size() == 1 ? "node " : "nodes ",
+                                more > 0 ? " and " + more + " more" : ""));
+    }
+}

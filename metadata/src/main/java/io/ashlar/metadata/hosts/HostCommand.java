@@ -1,0 +1,122 @@
+package io.ashlar.metadata.hosts;
+
+import io.ashlar.common.ChapSecrets;
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.SealedChap;
+import io.ashlar.common.crypt.SealedNvmeKeys;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Names;
+import java.util.Optional;
+
+/** The commands for hosts, host groups and mappings. */
+public sealed interface HostCommand extends Command {
+    /**
+     * Maps a volume to every host; the result's value is the LUN.
+     *
+     * @param lun -1 for the lowest that is free at all of them
+     */
+    record MapToEveryHost(VolumeId volume, int lun) implements HostCommand {}
+
+    /** Removes a volume's mapping to every host. */
+    record UnmapFromEveryHost(VolumeId volume) implements HostCommand {}
+
+    /** Creates a host. */
+    record CreateHost(String host) implements HostCommand {
+        @Override
+        public int formatVersion() {
+            return Names.formatVersionOfHost(host);
+        }
+    }
+
+    /**
+     * Removes a host's CHAP secrets. Established sessions are not affected. Versions before cluster
+     * keys also set unencrypted secrets with this command.
+     */
+    record SetChap(String host, Optional<ChapSecrets> chap) implements HostCommand {}
+
+    /** Sets a host's CHAP secrets. Established sessions are not affected. */
+    record SealChap(String host, SealedChap chap) implements HostCommand {}
+
+    /**
+     * Reseals a host's secrets with another key.
+     *
+     * @param expected the current sealed secrets; empty if they are unencrypted
+     */
+    record ResealChap(String host, Optional<SealedChap> expected, SealedChap chap)
+            implements HostCommand {}
+
+    /** Adds or removes an NQN of a host. Connections that use a removed NQN are closed. */
+    record SetNqn(String host, String nqn, boolean isIts) implements HostCommand {
+        @Override
+        public int formatVersion() {
+            return isIts ? Names.formatVersionOfHost(nqn) : 1;
+        }
+    }
+
+    /**
+     * Sets, removes or re-encrypts the NVMe keys of a known host. Established queues are not
+     * affected.
+     *
+     * @param expected the keys that it has now
+     */
+    record SetNvmeKeys(String host, SealedNvmeKeys expected, SealedNvmeKeys keys)
+            implements HostCommand {}
+
+    /** Deletes a host that has no mappings, and its secrets. */
+    record DeleteHost(String host) implements HostCommand {}
+
+    /** Maps a volume to a host; LUN -1 takes the lowest free one. The result's value is the LUN. */
+    record MapVolume(Mapping mapping) implements HostCommand {}
+
+    /** Unmaps a volume from a host. */
+    record UnmapVolume(String host, VolumeId volume) implements HostCommand {}
+
+    /** Creates an empty host group. */
+    record CreateHostGroup(String group) implements HostCommand {}
+
+    /** Deletes a host group that has no mappings; its hosts stay. */
+    record DeleteHostGroup(String group) implements HostCommand {}
+
+    /**
+     * Adds a host to a group; none of the group's LUNs or volumes may already be in use on the
+     * host.
+     */
+    record JoinHostGroup(String group, String host) implements HostCommand {}
+
+    /** Removes a host from a group, and with it the group's mappings. */
+    record LeaveHostGroup(String group, String host) implements HostCommand {}
+
+    /**
+     * Maps a volume to all current and future hosts of a group; LUN -1 takes the lowest that is
+     * free at all of them. The result's value is the LUN.
+     */
+    record MapVolumeToGroup(String group, VolumeId volume, int lun) implements HostCommand {}
+
+    /** Unmaps a volume from the hosts of a group. */
+    record UnmapVolumeFromGroup(String group, VolumeId volume) implements HostCommand {}
+
+    /**
+     * Maps a volume, and returns the LUN. A mapping that exists must have the same mode.
+     *
+     * @param lun -1 for the lowest free one
+     * @param avoidsFreedLuns whether -1 skips the LUNs that the target's hosts have lost recently
+     */
+    record MapWithMode(
+            MappingTarget target,
+            VolumeId volume,
+            int lun,
+            MappingMode mode,
+            boolean avoidsFreedLuns)
+            implements HostCommand, Version2 {}
+
+    /** Takes all access from a host, or gives it back. Its mappings are kept. */
+    record FenceHost(String host, boolean isFenced) implements HostCommand, Version2 {}
+
+    /** Applies a change only if it removes no mapping, as deleting a mapped volume would. */
+    record KeepMappings(Command change) implements HostCommand, Version2 {
+        public KeepMappings {
+            Command.checkIsNoRequest(change);
+        }
+    }
+
+}

@@ -1,0 +1,103 @@
+package io.ashlar.metadata.hosts;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.model.MapByVolume;
+import io.ashlar.metadata.model.SortedMaps;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What format version 2 adds to hosts and their mappings. Immutable.
+ *
+ * @param modes of the mappings that do not have the default mode, including those that a trashed
+ *     volume gets back when it is restored
+ * @param fencedHosts hosts that have no access to any volume
+ * @param freedLuns the LUNs that each host has lost most recently, the newest last; those that
+ *     every host has lost are under the empty name
+ * @param snapshotViews the internal clones through which snapshots are mapped
+ */
+public record MappingBook(
+        SortedMap<VolumeId, SortedMap<MappingTarget, Entry>> modes,
+        SortedSet<String> fencedHosts,
+        SortedMap<String, List<Integer>> freedLuns,
+        SortedMap<VolumeId, Source> snapshotViews) {
+    public static final MappingBook EMPTY =
+            new MappingBook(
+                    Collections.emptySortedMap(),
+                    Collections.emptySortedSet(),
+                    Collections.emptySortedMap(),
+                    Collections.emptySortedMap());
+
+    /**
+     * Between the names of a volume and its snapshot in the name of a view. No volume's name has
+     * it.
+     */
+    public static final char VIEW_SEPARATOR = '@';
+
+    public MappingBook {
+        snapshotViews = indexed(snapshotViews);
+    }
+
+    private static MapByVolume<VolumeId, Source> indexed(SortedMap<VolumeId, Source> views) {
+        return MapByVolume.of(views, source -> Set.of(source.volume()));
+    }
+
+    /** The mode of a mapping. Its LUN finds the mapping without a scan. */
+    public record Entry(int lun, MappingMode mode) {}
+
+    /** The snapshot that an internal clone shows. */
+    public record Source(VolumeId volume, long layer) {}
+
+    public MappingMode modeOf(VolumeId volume, MappingTarget target) {
+        SortedMap<MappingTarget, Entry> ofVolume = modes.get(volume);
+        Entry entry = ofVolume == null ? null : ofVolume.get(target);
+        return entry == null ? MappingMode.DEFAULT : entry.mode();
+    }
+
+    public MappingBook with(VolumeId volume, MappingTarget target, Entry entry) {
+        var ofVolume = new TreeMap<>(modes.getOrDefault(volume, Collections.emptySortedMap()));
+        ofVolume.put(target, entry);
+        return withModesOf(volume, ofVolume);
+    }
+
+    public MappingBook withModesOf(VolumeId volume, SortedMap<MappingTarget, Entry> entries) {
+        return withModes(
+                entries.isEmpty()
+                        ? SortedMaps.without(modes, volume)
+                        : SortedMaps.with(
+                                modes, volume, Collections.unmodifiableSortedMap(entries)));
+    }
+
+    public MappingBook withModes(SortedMap<VolumeId, SortedMap<MappingTarget, Entry>> others) {
+        return new MappingBook(SortedMaps.copyOf(others), fencedHosts, freedLuns, snapshotViews);
+    }
+
+    public MappingBook withFencedHosts(SortedSet<String> others) {
+        return new MappingBook(
+                modes, Collections.unmodifiableSortedSet(others), freedLuns, snapshotViews);
+    }
+
+    public MappingBook withFreedLuns(SortedMap<String, List<Integer>> others) {
+        return new MappingBook(modes, fencedHosts, SortedMaps.copyOf(others), snapshotViews);
+    }
+
+    public MappingBook withSnapshotViews(SortedMap<VolumeId, Source> others) {
+        return new MappingBook(modes, fencedHosts, freedLuns, SortedMaps.copyOf(others));
+    }
+
+    /** The views of a volume's snapshots. */
+    public SortedSet<VolumeId> viewsOf(VolumeId volume) {
+        return indexed(snapshotViews).keysOf(volume);
+    }
+
+    /** Null removes the view. */
+    public MappingBook withSnapshotView(VolumeId view, @Nullable Source source) {
+        return new MappingBook(
+                modes, fencedHosts, freedLuns, indexed(snapshotViews).with(view, source));
+    }
+}

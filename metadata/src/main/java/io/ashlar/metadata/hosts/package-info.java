@@ -1,0 +1,5 @@
+/** The state and the commands of hosts, host groups and mappings. */
+@NullMarked
+package io.ashlar.metadata.hosts;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,181 @@
+package io.ashlar.metadata.jobs.rules;
+
+import io.ashlar.common.PgId;
+import io.ashlar.metadata.cluster.GroupSet;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobKind.MovePool;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.model.JobStamp;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Step;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.rules.CopyPointRules;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.PoolMoves;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Commands that move a volume to another pool (ADR 18). Frozen layers are copied one after the
+ * other. The last one is frozen while the volume's owner holds, and the command that reports its
+ * last group switches the pool, provided that the owner has not changed.
+ */
+final class PoolMoveRules {
+    private PoolMoveRules() {}
+
+
+
+    // ---- commands
+
+    static Result start(Step step, MovePool wanted, JobStamp stamp) {
+        ControlState state = step.state();
+        VolumeRecord volume = state.volumes().get(wanted.volume());
+        if (volume == null || volume.isTrashed()) {
+            return Refusals.noVolume(step, wanted.volume());
+        }
+        String start = "volume " + volume.name() + " ";
+        Pool pool = state.pools().get(wanted.pool());
+        if (pool == null) {
+            return step.rejected(
+                    Reason.NOT_FOUND, "there is no pool " + wanted.pool() + "; list the pools");
+        }
+        if (volume.pool() == pool.id()) {
+            return step.rejected(Reason.INVALID, start + "is in pool " + pool.name() + " already");
+        }
+        if (wanted.base() < 0 || wanted.base() >= pool.striping().initial()) {
+            return step.rejected(
+                    Reason.INVALID,
+                    start + "cannot begin at group " + wanted.base() + " of pool " + pool.name());
+        }
+        List<VolumeRecord> clones = state.clonesOf(volume.id(), 0);
+        if (!clones.isEmpty()) {
+            String clone = clones.getFirst().name();
+            return step.rejected(
+                    Reason.IN_USE,
+                    start
+                            + "has a dependent clone, volume "
+                            + clone
+                            + ", which would be left behind; flatten it first, with 'ashlar"
+                            + " volume flatten "
+                            + clone
+                            + "', and delete its snapshots");
+        }
+        Result refusal = Refusals.importInProgress(step, volume);
+        if (refusal != null) {
+            return refusal;
+        }
+        if (state.jobs().hasOpen(job -> job instanceof JobKind.Flatten(var id, _) && id.equals(volume.id()))) {
+            return step.rejected(
+                    Reason.IN_USE,
+                    start
+                            + "is being flattened; let that job end, or cancel it: a move does the same");
+        }
+        MovePool begun = MovePool.to(volume.id(), pool.id(), wanted.base());
+        long due = begun.due(volume);
+        return JobRules.begin(
+                withoutArrived(step, begun, stamp),
+                begun.toCopy(due),
+                due == 0 ? GroupSet.EMPTY : groups(state, pool.id()),
+                stamp);
+    }
+
+    /** Ends a previous move that has completed but is not yet marked as done. */
+    private static Step withoutArrived(Step step, MovePool next, JobStamp stamp) {
+        ControlState state = step.state();
+        return state.jobs()
+                .openLike(next)
+                .filter(job ->
+                        job.isRunning()
+                                && job.kind() instanceof MovePool former
+                                && !PoolMoves.isInProgress(state, former))
+                .map(job -> job.ended(JobRecord.State.DONE, "", stamp, step.index()))
+                .map(ended -> step.on(JobRules.with(state, ended)))
+                .orElse(step);
+    }
+
+    private static GroupSet groups(ControlState state, int pool) {
+        List<PgId> groups = new ArrayList<>();
+        for (PgId pg : state.placementGroups().keySet()) {
+            if (pg.pool() == pool) {
+                groups.add(pg);
+            }
+        }
+        return GroupSet.of(groups);
+    }
+
+    /** Freezes the writes since the last layer, to be copied next. */
+    static Result freeze(Step step, JobCommand.FreezeForMove command) {
+        JobRecord job = step.state().jobs().all().get(command.job());
+        if (job == null || !job.isRunning() || !(job.kind() instanceof MovePool move)) {
+            return noMove(step, command.job());
+        }
+        VolumeRecord volume = step.state().volumes().get(move.volume());
+        if (volume == null || volume.isTrashed() || volume.pool() == move.pool()) {
+            return noMove(step, command.job());
+        }
+        if (move.copying() != 0) {
+            return step.rejected(
+                    Reason.IN_USE, "volume " + volume.name() + ": its last layer is being copied");
+        }
+        Result frozen =
+                CopyPointRules.take(
+                        step,
+                        new SnapshotCommand.TakeCopyPoint(
+                                move.volume(), command.expectedAccessEpoch(), command.key()));
+        if (!(frozen.outcome() instanceof Outcome.Applied)) {
+            return frozen;
+        }
+        ControlState next = frozen.state();
+        MovePool further =
+                move.onFrozen(volume.layer(), command.isLast() ? command.expectedAccessEpoch() : 0);
+        return step.applied(round(step, next, job, further), volume.layer());
+    }
+
+    /** Starts a round in which all groups of the new pool copy the oldest layer that they lack. */
+    private static ControlState round(Step step, ControlState state, JobRecord job, MovePool move) {
+        long due = move.due(state.volume(move.volume()));
+        GroupSet left = due == 0 ? GroupSet.EMPTY : groups(state, move.pool());
+        return state.withJobs(
+                state.jobs().with(job.withRound(move.toCopy(due), left, step.index())));
+    }
+
+    /** A group of the new pool has copied a layer. */
+    static Result finish(Step step, JobCommand.FinishLayer command) {
+        ControlState state = step.state();
+        JobRecord job = state.jobs().all().get(command.job());
+        if (job == null || !job.isOpen() || !(job.kind() instanceof MovePool move)) {
+            return noMove(step, command.job());
+        }
+        GroupSet left = job.left().without(command.pg());
+        if (move.copying() != command.layer() || left == job.left()) {
+            return step.applied(state); // a duplicate
+        }
+        JobRecord further =
+                job.advanced(
+                        job.total() - left.size(), job.total(), job.note(), left, step.index());
+        state = state.withJobs(state.jobs().with(further));
+        VolumeRecord volume = state.volumes().get(move.volume());
+        if (!left.isEmpty() || volume == null) {
+            return step.applied(state);
+        }
+        MovePool copied = move.onCopied();
+        state = round(step, state, further, copied);
+        boolean isWhole = copied.due(volume) == 0 && PoolMoves.isHeld(state, volume);
+        return step.applied(
+                isWhole && state.clonesOf(volume.id(), 0).isEmpty()
+                        ? state.withVolume(
+                                volume.movedTo(
+                                        copied.pool(), copied.base(), copied.first(), step.index()))
+                        : state);
+    }
+
+    private static Result noMove(Step step, long job) {
+        return step.rejected(Reason.NOT_FOUND, "job " + job + " moves no volume any more");
+    }
+}

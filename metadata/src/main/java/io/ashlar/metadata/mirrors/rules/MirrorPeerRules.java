@@ -1,0 +1,96 @@
+package io.ashlar.metadata.mirrors.rules;
+
+import io.ashlar.metadata.mirrors.MirrorBook;
+import io.ashlar.metadata.mirrors.MirrorCommand;
+import io.ashlar.metadata.mirrors.MirrorLimits;
+import io.ashlar.metadata.mirrors.MirrorPeer;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Names;
+import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Step;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.MirrorQueries;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Commands about the peers of mirrors. */
+final class MirrorPeerRules {
+    private MirrorPeerRules() {}
+
+    static Result set(Step step, MirrorCommand.SetMirrorPeer command) {
+        MirrorBook book = step.state().mirrors();
+        MirrorPeer peer = command.peer();
+        String start = "peer " + Names.quoted(peer.name()) + ": ";
+        if (!Optional.ofNullable(book.peers().get(peer.name())).equals(command.expected())) {
+            return step.rejected(Reason.STALE, start + "it was changed meanwhile; try again");
+        }
+        if (!Names.isName(peer.name())) {
+            return step.rejected(
+                    Reason.INVALID, start + "that name is not allowed; " + Names.NAME_RULE);
+        }
+        if (command.expected().isEmpty() && book.peers().size() >= Limits.MIRROR_PEERS_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "there are " + Limits.MIRROR_PEERS_MAX + " peers already; remove one");
+        }
+        if (MirrorQueries.hasExtras(step.state()) && !isWithinLimits(peer)) {
+            return step.rejected(
+                    Reason.INVALID,
+                    start + "an address or a credential is too long; pair the clusters again");
+        }
+        return peer.link()
+                .map(link -> problem(step.state(), peer.name(), link))
+                .map(problem -> step.rejected(Reason.INVALID, start + problem))
+                .orElseGet(() -> step.applied(step.state().withMirrors(book.with(peer))));
+    }
+
+    private static boolean isWithinLimits(MirrorPeer peer) {
+        int max = MirrorLimits.CREDENTIAL_MAX;
+        return peer.invitation().stream().allMatch(each -> each.tokenHash().length() <= max)
+                && peer.link().stream()
+                        .allMatch(link ->
+                                link.caFingerprint().length() <= max
+                                        && link.tokenHash().length() <= max
+                                        && link.token().box().length() <= max
+                                        && link.addresses().stream()
+                                                .allMatch(each ->
+                                                        each.length() <= Limits.ADDRESS_MAX));
+    }
+
+    private static @Nullable String problem(ControlState state, String name, MirrorPeer.Link link) {
+        if (link.cluster().equals(state.clusterId())) {
+            return "a cluster cannot be its own peer; use the invitation on the other cluster";
+        }
+        if (link.addresses().isEmpty() || link.addresses().size() > Limits.MIRROR_ADDRESSES_MAX) {
+            return link.addresses().size() + " addresses; give 1 to " + Limits.MIRROR_ADDRESSES_MAX;
+        }
+        for (MirrorPeer other : state.mirrors().peers().values()) {
+            if (other.link().isPresent()) {
+                boolean isSameCluster = other.link().get().cluster().equals(link.cluster());
+                if (isSameCluster && !other.name().equals(name)) {
+                    return "that cluster is peer " + other.name() + " already; use that name";
+                }
+                if (!isSameCluster && other.name().equals(name)) {
+                    return "that name belongs to another cluster; choose another, or remove that peer first";
+                }
+            }
+        }
+        return null;
+    }
+
+    static Result delete(Step step, MirrorCommand.DeleteMirrorPeer command) {
+        MirrorBook book = step.state().mirrors();
+        return book.peers().containsKey(command.name())
+                ? step.applied(step.state().withMirrors(book.withoutPeer(command.name())))
+                : notFound(step, command.name());
+    }
+
+    static Result notFound(Step step, String name) {
+        return step.rejected(
+                Reason.NOT_FOUND,
+                "there is no peer "
+                        + Names.quoted(name)
+                        + "; list them with 'ashlar mirror peer list'");
+    }
+}

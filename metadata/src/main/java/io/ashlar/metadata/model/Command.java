@@ -1,0 +1,276 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.Check;
+import io.ashlar.common.FormatVersion;
+
+/**
+ * A change of the control state. The proposer chooses all random values and timestamps and includes
+ * them in the command. Each command carries its precondition; if that does not hold, it is rejected
+ * and changes nothing. Each feature has a sealed interface with its commands.
+ */
+public interface Command {
+    /**
+     * The {@link FormatVersion} that a node needs to decode and apply this command. It is refused
+     * until that version is active.
+     */
+    default int formatVersion() {
+        return FormatVersion.BASELINE;
+    }
+
+    /** A command that is new in format version 2. Its encoding is in {@code control.proto}. */
+    interface Version2 extends Command {
+        @Override
+        default int formatVersion() {
+            return 2;
+        }
+    }
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+    /** A command that records an API request. No other command may contain it. */
+interface Request extends Command {}
+
+static void checkIsNoRequest(Command change) {
+        Check.argument(
+                !(change instanceof Request),
+                "a request within a request");
+    }
+
+
+
+
+}

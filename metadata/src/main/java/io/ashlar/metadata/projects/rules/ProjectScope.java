@@ -1,0 +1,138 @@
+package io.ashlar.metadata.projects.rules;
+
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.projects.Projects;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.StateChange;
+import io.ashlar.metadata.rules.Step;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ProjectView;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeTraits;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Applies any command on behalf of a project (ADR 36), in two passes. The first runs on the
+ * project's view, so it rejects references to other objects as if they did not exist. The second
+ * runs on the whole state, with qualified names, and gives the result; its rejections could name
+ * other objects, so their text is withheld.
+ */
+final class ProjectScope {
+    private ProjectScope() {}
+
+    static Result apply(Step step, ProjectCommand.InProject command) {
+        ControlState state = step.state();
+        String project = command.project();
+        if (!state.projects().all().containsKey(project)) {
+            return ProjectRules.notFound(step, project);
+        }
+        ControlState view = ProjectView.of(state, project);
+        Result trial =
+                step.on(view).withoutQuotas().nested(command.change());
+        if (trial.outcome() instanceof Outcome.Rejected rejected) {
+            return step.rejected(rejected.reason(), rejected.message());
+        }
+        if (!isConfined(view, trial.state())) {
+            return forbidden(step);
+        }
+        SortedSet<String> newHosts = new TreeSet<>(trial.state().hosts().keySet());
+        newHosts.removeAll(view.hosts().keySet());
+        // Creating a host that exists succeeds, which must not take it from its project.
+        if (newHosts.stream().anyMatch(state.hosts()::containsKey)) {
+            return conflict(step, Reason.EXISTS);
+        }
+        Command qualified = QualifiedNames.of(command.change(), project);
+        // The enclosing command checks the quotas, so that their rejections keep their text.
+        Result result = step.withoutQuotas().nested(qualified);
+        if (result.outcome() instanceof Outcome.Rejected rejected) {
+            return conflict(step, rejected.reason());
+        }
+        if (!createsOnlyIn(project, new StateChange(state, result.state()))) {
+            return forbidden(step);
+        }
+        Projects projects = result.state().projects();
+        for (String host : newHosts) {
+            projects = projects.withHosts(SortedMaps.with(projects.hosts(), host, project));
+        }
+        result = new Result(result.state().withProjects(projects), result.outcome());
+        return step.isVersion3() ? SettingRules.ofProject(step, qualified, result) : result;
+    }
+
+    /** Fails for a command with a name that {@link QualifiedNames} does not know. */
+    private static boolean createsOnlyIn(String project, StateChange change) {
+        return Stream.of(
+                        change.movedVolumes().stream()
+                                .map(id -> change.after().volume(id).name()),
+                        added(change.before().hostGroups(), change.after().hostGroups()),
+                        added(change.before().schedules(), change.after().schedules()))
+                .flatMap(names -> names)
+                .allMatch(name -> Projects.projectOf(name).equals(project));
+    }
+
+    private static <V> Stream<String> added(
+            SortedMap<String, V> before, SortedMap<String, V> after) {
+        return SortedMaps.changedKeys(before, after).stream()
+                .filter(name -> !before.containsKey(name));
+    }
+
+    /** Whether nothing has changed but the project's own objects. */
+    private static boolean isConfined(ControlState before, ControlState after) {
+        return clusterParts(before).equals(clusterParts(after))
+                && after.jobs().all().values().stream()
+                        .allMatch(job -> ProjectView.volumeOf(job.kind()).isPresent())
+                && new StateChange(before, after)
+                        .presentVolumes().stream()
+                                .noneMatch(volume -> isNewForEveryHost(before, volume));
+    }
+
+    private static List<Object> clusterParts(ControlState state) {
+        return List.of(
+                state.clusterId(),
+                state.nodes(),
+                state.pools(),
+                state.placementGroups(),
+                state.qos().pools(),
+                state.settings(),
+                state.jobs().scrubs(),
+                state.administration(),
+                state.versions(),
+                state.recovery(),
+                state.access(),
+                state.backups().repositories(),
+                state.mirrors(),
+                state.projects());
+    }
+
+    /** A restore may bring back an any-host mapping that an administrator made. */
+    private static boolean isNewForEveryHost(ControlState before, VolumeRecord volume) {
+        VolumeRecord former = before.volumes().get(volume.id());
+        int formerLun =
+                former == null
+                        ? -1
+                        : former.traits()
+                                .trashed()
+                                .map(VolumeTraits.Trashed::anyHostLun)
+                                .orElse(former.anyHostLun());
+        return volume.anyHostLun() >= 0 && formerLun < 0;
+    }
+
+    private static Result conflict(Step step, Reason reason) {
+        return step.rejected(
+                reason,
+                "this conflicts with an initiator name, LUN, mapping, clone or limit outside the project; choose another name or LUN, or ask an administrator");
+    }
+
+    private static Result forbidden(Step step) {
+        return step.rejected(
+                Reason.FORBIDDEN,
+                "this affects the whole cluster, which a project's token cannot; ask an administrator");
+    }
+}

@@ -1,0 +1,119 @@
+package io.ashlar.metadata.snapshots;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Names;
+import io.ashlar.metadata.projects.Projects;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A schedule that snapshots its volumes atomically and deletes the oldest snapshots.
+ *
+ * @param name the prefix of its snapshots' names; a renamed snapshot is kept
+ * @param volumes may be empty if all were deleted
+ * @param everySeconds the period: whole minutes, up to a year
+ * @param atSeconds the offset into each period, counted from midnight UTC, Thursday, 1 January 1970
+ * @param keep how many of its snapshots each volume keeps
+ * @param doneMillis the last scheduled time that was handled
+ */
+public record SnapshotSchedule(
+        String name,
+        SortedSet<VolumeId> volumes,
+        long everySeconds,
+        long atSeconds,
+        int keep,
+        long doneMillis) {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("-yyyyMMdd-HHmm", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final Pattern TIME_PATTERN = Pattern.compile("-\\d{8}-\\d{4}");
+    private static final long MINUTE = 60;
+    private static final long YEAR = 366 * 24 * 60 * MINUTE;
+
+    /** The latest scheduled time up to now, in milliseconds since 1970. */
+    public long due(long nowMillis) {
+        long every = everySeconds * 1000;
+        long at = atSeconds * 1000;
+        return Math.floorDiv(nowMillis - at, every) * every + at;
+    }
+
+    /** The name of the snapshots for a scheduled time. */
+    public String snapshotName(long dueMillis) {
+        return Projects.localName(name) + TIME.format(Instant.ofEpochMilli(dueMillis));
+    }
+
+    /** Its snapshots of a volume, the oldest first, whatever time their names say. */
+    public List<SnapshotRecord> taken(VolumeRecord volume) {
+        String prefix = Projects.localName(name);
+        return volume.layers().snapshots().values().stream()
+                .filter(snapshot ->
+                        snapshot.name().startsWith(prefix)
+                                && TIME_PATTERN
+                                        .matcher(snapshot.name().substring(prefix.length()))
+                                        .matches())
+                .toList();
+    }
+
+    /** The snapshots beyond the retention count, oldest first. */
+    public List<SnapshotRecord> surplus(VolumeRecord volume) {
+        List<SnapshotRecord> taken = taken(volume);
+        return taken.subList(0, Math.max(0, taken.size() - keep));
+    }
+
+    /** The problem if the schedule is invalid; otherwise null. */
+    public @Nullable String problem() {
+        if (!Names.isName(snapshotName(0))) {
+            return "its snapshots' names are its name plus a timestamp, and must follow this rule: "
+                    + Names.NAME_RULE;
+        }
+        if (everySeconds < MINUTE || everySeconds > YEAR || everySeconds % MINUTE != 0) {
+            return "a snapshot each "
+                    + everySeconds
+                    + " s is not possible; choose whole minutes, up to 366 days";
+        }
+        if (atSeconds < 0 || atSeconds >= everySeconds || atSeconds % MINUTE != 0) {
+            return atSeconds
+                    + " s is not a valid offset within the period; choose whole minutes below "
+                    + everySeconds
+                    + " s";
+        }
+        if (keep < 1 || keep >= Limits.SNAPSHOTS_PER_VOLUME_MAX) {
+            return "it cannot keep "
+                    + keep
+                    + " snapshots; choose 1 to "
+                    + (Limits.SNAPSHOTS_PER_VOLUME_MAX - 1);
+        }
+        return null;
+    }
+
+    public SnapshotSchedule without(VolumeId volume) {
+        TreeSet<VolumeId> left = new TreeSet<>(volumes);
+        left.remove(volume);
+        return new SnapshotSchedule(
+                name,
+                Collections.unmodifiableSortedSet(left),
+                everySeconds,
+                atSeconds,
+                keep,
+                doneMillis);
+    }
+
+    public SnapshotSchedule named(String other) {
+        return new SnapshotSchedule(other, volumes, everySeconds, atSeconds, keep, doneMillis);
+    }
+
+    /** A copy with another last handled time, which may be earlier if a clock was ahead. */
+    public SnapshotSchedule done(long millis) {
+        return new SnapshotSchedule(name, volumes, everySeconds, atSeconds, keep, millis);
+    }
+}
