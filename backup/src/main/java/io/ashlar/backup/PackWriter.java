@@ -5,7 +5,7 @@ import io.ashlar.backup.format.Location;
 import io.ashlar.backup.format.ObjectCipher;
 import io.ashlar.backup.format.ObjectId;
 import io.ashlar.backup.store.StorageException;
-import io.ashlar.common.Nonces;
+import io.ashlar.common.crypt.Nonces;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
-import io.ashlar.common.Nonces;
+import io.ashlar.common.crypt.Nonces;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

@@ -3,7 +3,7 @@ package io.ashlar.benchmarks;
 import com.sun.management.OperatingSystemMXBean;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
-import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;

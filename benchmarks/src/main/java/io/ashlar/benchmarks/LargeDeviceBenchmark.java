@@ -2,11 +2,10 @@ package io.ashlar.benchmarks;
 
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
-import io.ashlar.chunkstore.RocksChunkDevice;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.chunkstore.journal.FragmentedAllocator;
-import io.ashlar.chunkstore.rocks.SyntheticDevice;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;

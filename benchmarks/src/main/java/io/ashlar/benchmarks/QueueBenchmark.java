@@ -4,7 +4,7 @@ import io.ashlar.benchmarks.HddModel.Load;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.QueuePolicy;
-import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;

@@ -1,11 +1,11 @@
 package io.ashlar.chunkstore;
 
 import io.ashlar.common.BlockRange;
-import io.ashlar.common.CompareMark;
-import io.ashlar.common.Payload;
-import io.ashlar.common.Secret;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.crypt.AesXts;
+import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.data.CompareMark;
+import io.ashlar.common.data.Payload;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.ashlar.chunkstore;
 
 import io.ashlar.common.Check;
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
-import io.ashlar.common.PieceSums;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.PieceSums;
 import java.util.Arrays;
 
 /**

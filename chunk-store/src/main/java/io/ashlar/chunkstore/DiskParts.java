@@ -1,7 +1,6 @@
 package io.ashlar.chunkstore;
 
 import io.ashlar.chunkstore.journal.PayloadStore;
-import io.ashlar.chunkstore.rocks.db.Directories;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.ashlar.chunkstore;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import java.util.List;
 
 /**

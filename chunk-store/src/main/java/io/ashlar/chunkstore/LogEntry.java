@@ -1,7 +1,7 @@
 package io.ashlar.chunkstore;
 
 import io.ashlar.common.BlockRange;
-import io.ashlar.common.CompareMark;
+import io.ashlar.common.data.CompareMark;
 import java.util.List;
 
 /**
@@ -61,7 +61,7 @@ public record LogEntry(
                     return kind;
                 }
             }
-            throw new io.ashlar.common.WireFormatException("log entry kind " + code);
+            throw new io.ashlar.common.data.WireFormatException("log entry kind " + code);
         }
     }
 

@@ -2,7 +2,6 @@ package io.ashlar.chunkstore;
 
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PageFile;
-import io.ashlar.chunkstore.rocks.db.NoSpace;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.ashlar.chunkstore;
 
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
+import io.ashlar.common.data.Payload;
 import java.util.List;
 
 /**

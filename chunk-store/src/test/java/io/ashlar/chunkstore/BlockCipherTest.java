@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.CompareMark;
-import io.ashlar.common.Payload;
-import io.ashlar.common.Secret;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.data.CompareMark;
+import io.ashlar.common.data.Payload;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package io.ashlar.chunkstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 

@@ -6,10 +6,11 @@ import static io.ashlar.chunkstore.TestDevice.blocks;
 import static io.ashlar.chunkstore.TestDevice.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.Payload;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

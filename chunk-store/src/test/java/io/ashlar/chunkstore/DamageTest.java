@@ -11,9 +11,10 @@ import static io.ashlar.chunkstore.TestDevice.zeros;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.common.Payload;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import static io.ashlar.chunkstore.TestDevice.blocks;
 import static io.ashlar.chunkstore.TestDevice.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.Clock;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;

@@ -8,6 +8,7 @@ import static io.ashlar.chunkstore.TestDevice.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.RandomSource;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.ashlar.chunkstore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.RandomSource;
 import java.io.IOException;

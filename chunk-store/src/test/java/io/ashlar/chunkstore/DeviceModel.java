@@ -2,8 +2,8 @@ package io.ashlar.chunkstore;
 
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Crc32c;
 import io.ashlar.common.PgId;
+import io.ashlar.common.data.Crc32c;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.chunkstore.rocks.FormerDevice;
-import io.ashlar.common.Payload;
 import io.ashlar.common.RandomSource;
+import io.ashlar.common.data.Payload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -3,6 +3,7 @@ package io.ashlar.chunkstore;
 import static io.ashlar.chunkstore.NumberedWrites.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.RandomSource;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import static io.ashlar.chunkstore.TestDevice.range;
 import static io.ashlar.chunkstore.TestDevice.zeros;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import java.nio.file.Path;
 import java.util.List;
 

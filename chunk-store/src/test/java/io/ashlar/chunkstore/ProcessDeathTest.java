@@ -2,6 +2,7 @@ package io.ashlar.chunkstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.RandomSource;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -3,13 +3,14 @@ package io.ashlar.chunkstore;
 import static io.ashlar.chunkstore.TestDevice.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.CompareMark;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.CompareMark;
+import io.ashlar.common.data.Payload;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

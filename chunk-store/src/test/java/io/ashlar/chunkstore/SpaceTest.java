@@ -8,12 +8,13 @@ import static io.ashlar.chunkstore.TestDevice.range;
 import static io.ashlar.chunkstore.TestDevice.trim;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Clock;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
+import io.ashlar.common.data.Payload;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.cli.transfer.TestOva;
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.stream.StreamHeader;
 import io.ashlar.common.stream.StreamWriter;
 import io.ashlar.http.contract.Contract;

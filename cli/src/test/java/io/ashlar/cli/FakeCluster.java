@@ -2,13 +2,13 @@ package io.ashlar.cli;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
-import io.ashlar.common.Secret;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.common.crypt.StreamKey;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

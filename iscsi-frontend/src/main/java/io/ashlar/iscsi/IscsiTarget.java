@@ -1,16 +1,17 @@
 package io.ashlar.iscsi;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Nonces;
 import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.iscsi.login.LoginLimits;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.iscsi.session.SessionLimits;
 import io.ashlar.iscsi.session.SessionRegistry;
 import io.ashlar.iscsi.session.TargetContext;
 import io.ashlar.iscsi.transport.IscsiServer;
 import io.ashlar.volume.AssociationId;
-import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.VolumeService;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.transport.TransportLoops;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.ashlar.iscsi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.ChapSecrets;
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.ChapSecrets;
+import io.ashlar.common.crypt.Secret;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

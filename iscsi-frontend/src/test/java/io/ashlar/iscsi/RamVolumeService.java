@@ -1,14 +1,14 @@
 package io.ashlar.iscsi;
 
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.Check;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.NvmeKeys;
-import io.ashlar.common.Payload;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.Secret;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.ChapSecrets;
+import io.ashlar.common.crypt.NvmeKeys;
+import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.AccessKind;
 import io.ashlar.common.reservation.LegacyReservation;
 import io.ashlar.common.reservation.Nexus;
@@ -36,7 +36,7 @@ import io.ashlar.volume.Reset;
 import io.ashlar.volume.SpaceEstimate;
 import io.ashlar.volume.VolumeInfo;
 import io.ashlar.volume.VolumeService;
-import io.ashlar.volume.VolumeTotals;
+import io.ashlar.volume.statistics.VolumeTotals;
 import io.ashlar.volume.wire.ToOwner;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,7 +1,7 @@
 package io.ashlar.metadata;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.rules.UpgradeRules;
 import io.ashlar.metadata.engine.ConsensusEngine;

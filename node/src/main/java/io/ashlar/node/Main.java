@@ -1,7 +1,7 @@
 package io.ashlar.node;
 
 import io.ashlar.common.Check;
-import io.ashlar.common.NativeLibraries;
+import io.ashlar.common.files.NativeLibraries;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.configuration.FileNames;
 import io.ashlar.node.configuration.NodeConfiguration;

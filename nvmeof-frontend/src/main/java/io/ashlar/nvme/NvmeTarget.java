@@ -1,6 +1,6 @@
 package io.ashlar.nvme;
 
-import io.ashlar.common.Nonces;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.nvme.command.IdentifyController;
 import io.ashlar.nvme.command.TransportType;
 import io.ashlar.nvme.controller.ControllerLimits;
@@ -9,8 +9,8 @@ import io.ashlar.nvme.controller.TargetContext;
 import io.ashlar.nvme.transport.NvmeServer;
 import io.ashlar.nvme.transport.verbs.RdmaServer;
 import io.ashlar.volume.AssociationId;
-import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.VolumeService;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.transport.ConnectionSlots;
 import io.ashlar.volume.transport.FrontEndServer;
 import io.ashlar.volume.transport.TransportLoops;

@@ -6,7 +6,7 @@ import static io.ashlar.nvme.ConnectedHost.le;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.NvmeKey;
+import io.ashlar.common.crypt.NvmeKey;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;

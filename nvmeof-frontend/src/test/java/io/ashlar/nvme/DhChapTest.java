@@ -8,10 +8,10 @@ import static io.ashlar.nvme.HostQueue.HOST;
 import static io.ashlar.nvme.MemoryTarget.SUBSYSTEM;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.ChapSecrets;
-import io.ashlar.common.NvmeKey;
-import io.ashlar.common.NvmeKeys;
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.ChapSecrets;
+import io.ashlar.common.crypt.NvmeKey;
+import io.ashlar.common.crypt.NvmeKeys;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.nvme.HostQueue.Completion;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.ashlar.nvme;
 
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.controller.TargetContext;
 import io.ashlar.nvme.pdu.C2hDataPdu;
 import io.ashlar.nvme.pdu.C2hTermReqPdu;

@@ -2,7 +2,7 @@ package io.ashlar.nvme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.volume.MemoryBudget;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.transport.TransportLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;

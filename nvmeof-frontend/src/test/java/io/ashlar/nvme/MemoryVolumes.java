@@ -1,11 +1,11 @@
 package io.ashlar.nvme;
 
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.NvmeKeys;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.ChapSecrets;
+import io.ashlar.common.crypt.NvmeKeys;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.AccessKind;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.Notice;
@@ -29,7 +29,7 @@ import io.ashlar.volume.Reset;
 import io.ashlar.volume.SpaceEstimate;
 import io.ashlar.volume.VolumeInfo;
 import io.ashlar.volume.VolumeService;
-import io.ashlar.volume.VolumeTotals;
+import io.ashlar.volume.statistics.VolumeTotals;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;

@@ -2,14 +2,14 @@ package io.ashlar.nvme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.ChapSecrets;
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.ChapSecrets;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.nvme.HostQueue.Completion;
 import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.IoError;
-import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.Portal;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.transport.TransportLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;

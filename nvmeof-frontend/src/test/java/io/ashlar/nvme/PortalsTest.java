@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.Portal;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.transport.TransportLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;

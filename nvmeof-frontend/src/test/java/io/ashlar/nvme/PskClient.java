@@ -2,7 +2,7 @@ package io.ashlar.nvme;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.common.NvmeKey;
+import io.ashlar.common.crypt.NvmeKey;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.SecureRandom;

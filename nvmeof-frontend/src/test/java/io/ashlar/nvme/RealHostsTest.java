@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.VolumeId;
 import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.IoError;
-import io.ashlar.volume.MemoryBudget;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.transport.TransportLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;

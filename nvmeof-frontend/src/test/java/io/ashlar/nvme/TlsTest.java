@@ -7,9 +7,9 @@ import static io.ashlar.nvme.MemoryTarget.SUBSYSTEM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.common.NvmeKey;
-import io.ashlar.common.NvmeKeys;
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.NvmeKey;
+import io.ashlar.common.crypt.NvmeKeys;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.nvme.auth.TlsPsk;
 import io.ashlar.nvme.auth.TlsSession;
 import io.netty.buffer.ByteBuf;

@@ -1,8 +1,8 @@
 package io.ashlar.replication;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.WireFormatException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;

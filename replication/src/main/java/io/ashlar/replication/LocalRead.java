@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A read that tries the secondary on the owner's node before the primary. It is cancelled on the
  * owner's shard; the secondary replies on the group's shard.
  */
-final class LocalRead implements Shard.Cancellable {
+public final class LocalRead implements Shard.Cancellable {
     private final PgRequest.Read read;
     private final BlockGroups primaries;
     private final Shard shard;
@@ -21,7 +21,7 @@ final class LocalRead implements Shard.Cancellable {
      * @param primaries the fallback if the secondary declines
      * @param shard runs {@code done}
      */
-    LocalRead(PgRequest.Read read, BlockGroups primaries, Shard shard, Consumer<PgReply> done) {
+    public LocalRead(PgRequest.Read read, BlockGroups primaries, Shard shard, Consumer<PgReply> done) {
         this.read = read;
         this.primaries = primaries;
         this.shard = shard;
@@ -29,7 +29,7 @@ final class LocalRead implements Shard.Cancellable {
     }
 
     /** Handles the secondary's reply; empty if it declined. */
-    void onAnswer(Optional<PgReply> reply) {
+    public void onAnswer(Optional<PgReply> reply) {
         if (isCancelled) {
             return;
         }

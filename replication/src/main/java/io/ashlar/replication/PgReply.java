@@ -1,7 +1,7 @@
 package io.ashlar.replication;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.data.Payload;
 
 /** A placement group's reply to an owner. After any reply the request is no longer in flight. */
 public sealed interface PgReply {

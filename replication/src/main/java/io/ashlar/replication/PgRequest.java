@@ -2,11 +2,11 @@ package io.ashlar.replication;
 
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.CompareMark;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Striping;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.CompareMark;
+import io.ashlar.common.data.Payload;
 import java.util.List;
 import java.util.Optional;
 

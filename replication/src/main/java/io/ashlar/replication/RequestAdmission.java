@@ -15,12 +15,12 @@ import java.util.function.Consumer;
  * <p>A read waits for memory. A write has brought its data, so it is redirected instead: its owner
  * keeps it and sends it again. It could not wait here, since a resent copy might overtake it.
  */
-final class RequestAdmission {
+public final class RequestAdmission {
     /** The least that a write counts for, which also limits their number. */
     private static final int WRITE_BYTES_MIN = 16 * 1024;
 
     /** Passes a request to its group, which answers exactly once. Called on any thread. */
-    interface Dispatch {
+    public interface Dispatch {
         void run(Consumer<Optional<PgReply>> answer);
     }
 
@@ -30,7 +30,7 @@ final class RequestAdmission {
     private final AtomicLong writeBytes = new AtomicLong();
     private final ConcurrentHashMap<PgId, Long> writeBytesByGroup = new ConcurrentHashMap<>();
 
-    RequestAdmission(PeerTransport transport) {
+    public RequestAdmission(PeerTransport transport) {
         this.self = transport.self().node();
         this.reads = new ReplyBudget(transport, transport.budgetBytes() / 2);
         this.writeBytesMax = transport.budgetBytes() / 2;
@@ -44,7 +44,7 @@ final class RequestAdmission {
     /**
      * @param answer sends the reply; an empty one redirects the request
      */
-    void submit(
+    public void submit(
             NodeId from, PgRequest request, Consumer<Optional<PgReply>> answer, Dispatch dispatch) {
         if (from.equals(self)) {
             dispatch.run(answer);

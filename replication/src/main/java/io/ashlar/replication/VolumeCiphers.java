@@ -62,7 +62,7 @@ public final class VolumeCiphers {
     }
 
     /** Evicts the keys of deleted volumes. */
-    void retain(Collection<VolumeId> volumes) {
+    public void retain(Collection<VolumeId> volumes) {
         open.keySet().retainAll(volumes);
         closed.retainAll(volumes);
     }

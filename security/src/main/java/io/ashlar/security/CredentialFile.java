@@ -1,7 +1,7 @@
 package io.ashlar.security;
 
 import io.ashlar.common.Reason;
-import io.ashlar.common.SavedText;
+import io.ashlar.common.files.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.ashlar.security;
 
-import io.ashlar.common.DurableFile;
+import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.ashlar.simulation;
 
 import io.ashlar.common.FormatVersion;
-import io.ashlar.simulation.workload.FaultKind;
-import io.ashlar.simulation.workload.HostStyle;
+import io.ashlar.simulation.faults.FaultKind;
+import io.ashlar.simulation.initiator.HostStyle;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.EnumSet;

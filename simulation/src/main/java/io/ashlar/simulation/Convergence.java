@@ -11,7 +11,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.volumes.rules.SpanRules;
-import io.ashlar.replication.ReplicationNode;
+import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.workload.SimulatedHost;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Checks a cluster after all faults have ended: it must regain full redundancy in time, answer all
  * requests, and have all acknowledged data.
  */
-final class Convergence {
+public final class Convergence {
     private static final long SETTLING_NANOS = SimWorld.SECOND;
     private static final long POLL_NANOS = 20 * SimWorld.MILLI;
 
@@ -124,7 +124,7 @@ final class Convergence {
     }
 
     /** Waits for convergence, and fails if it exceeds the budget. */
-    void await(long budgetNanos) {
+    public void await(long budgetNanos) {
         if (poll(this::isConverged, budgetNanos)
                 || (endSpikes(budgetNanos) && poll(this::isConverged, budgetNanos))) {
             return;
@@ -173,7 +173,7 @@ final class Convergence {
     }
 
     /** Stops the clients and waits for what they have in flight. */
-    void quiesce(long budgetNanos) {
+    public void quiesce(long budgetNanos) {
         cluster.setWorking(false);
         if (!cluster.world().runUntil(() -> inFlight() == 0, budgetNanos)) {
             throw new Violation(
@@ -210,7 +210,7 @@ final class Convergence {
     }
 
     /** Reads every region, then checks contents and history. */
-    void verifyEverything(long budgetNanos) {
+    public void verifyEverything(long budgetNanos) {
         if (!cluster.simHosts().isEmpty()) {
             boolean[] done = new boolean[1];
             cluster.simHosts().getFirst().readEverything(() -> done[0] = true);

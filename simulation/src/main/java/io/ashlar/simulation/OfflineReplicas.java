@@ -1,7 +1,7 @@
 package io.ashlar.simulation;
 
 import io.ashlar.chunkstore.ChunkDevice;
-import io.ashlar.replication.StoredReplicas;
+import io.ashlar.replication.service.StoredReplicas;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimProcess;

@@ -1,9 +1,9 @@
 package io.ashlar.simulation;
 
 import io.ashlar.common.FormatVersion;
+import io.ashlar.simulation.faults.FaultInjector;
+import io.ashlar.simulation.initiator.HostStyle;
 import io.ashlar.simulation.workload.CloneWorkload.Focus;
-import io.ashlar.simulation.workload.FaultInjector;
-import io.ashlar.simulation.workload.HostStyle;
 import io.ashlar.simulation.workload.Region;
 import io.ashlar.simulation.workload.SimulatedOwner;
 import io.ashlar.simulation.world.ControlFlaw;

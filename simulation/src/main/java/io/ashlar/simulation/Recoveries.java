@@ -11,7 +11,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
-import io.ashlar.replication.StoredReplicas;
+import io.ashlar.replication.service.StoredReplicas;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimProcess;

@@ -1,12 +1,11 @@
 package io.ashlar.simulation;
 
-import io.ashlar.iscsi.SessionRules;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.metadata.healing.HealingRules;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
-import io.ashlar.simulation.mutant.Mutant;
-import io.ashlar.simulation.workload.FaultKind;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.simulation.faults.FaultKind;
+import io.ashlar.volume.rules.FenceRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -37,7 +36,7 @@ public record Run(long seed, Program program, Scenario scenario, @Nullable Mutan
         return mutant == null ? options : mutant.flaw().apply(options);
     }
 
-    NodeProgram nodes() {
+    public NodeProgram nodes() {
         PgRules groups = mutant == null ? PgRules.ALL : mutant.groups();
         FenceRules fences = mutant == null ? FenceRules.ALL : mutant.fences();
         HealingRules healing = mutant == null ? HealingRules.ALL : mutant.healing();

@@ -1,10 +1,10 @@
 package io.ashlar.simulation;
 
 import io.ashlar.replication.ReplicationSettings;
+import io.ashlar.simulation.faults.FaultInjector;
+import io.ashlar.simulation.faults.FaultKind;
+import io.ashlar.simulation.initiator.HostStyle;
 import io.ashlar.simulation.workload.CloneWorkload.Focus;
-import io.ashlar.simulation.workload.FaultInjector;
-import io.ashlar.simulation.workload.FaultKind;
-import io.ashlar.simulation.workload.HostStyle;
 import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimNetwork;

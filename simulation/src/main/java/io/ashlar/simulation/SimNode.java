@@ -13,7 +13,7 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import io.ashlar.replication.ReplicationNode;
+import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.workload.Bystander;
 import io.ashlar.simulation.workload.SimulatedOwner;
 import io.ashlar.simulation.world.SimDisk;

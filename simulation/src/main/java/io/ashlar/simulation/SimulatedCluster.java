@@ -21,10 +21,10 @@ import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ScrubStatus;
+import io.ashlar.simulation.faults.FaultInjector;
+import io.ashlar.simulation.faults.FaultTarget;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.workload.Custody;
-import io.ashlar.simulation.workload.FaultInjector;
-import io.ashlar.simulation.workload.FaultTarget;
 import io.ashlar.simulation.workload.Keeper;
 import io.ashlar.simulation.workload.Ledger;
 import io.ashlar.simulation.workload.PoolChanger;
@@ -486,11 +486,11 @@ public final class SimulatedCluster
         return program;
     }
 
-    SimControlLog log() {
+    public SimControlLog log() {
         return log;
     }
 
-    Convergence convergence() {
+    public Convergence convergence() {
         return convergence;
     }
 
@@ -510,7 +510,7 @@ public final class SimulatedCluster
         return Optional.ofNullable(remapper);
     }
 
-    List<Region> regions() {
+    public List<Region> regions() {
         return regions;
     }
 
@@ -518,7 +518,7 @@ public final class SimulatedCluster
         return invariants;
     }
 
-    Ledger ledger() {
+    public Ledger ledger() {
         return ledger;
     }
 

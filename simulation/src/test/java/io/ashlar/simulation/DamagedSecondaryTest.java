@@ -3,8 +3,8 @@ package io.ashlar.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRules;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.snapshots.SnapshotCommand;

@@ -5,9 +5,9 @@ import static io.ashlar.simulation.world.SimWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobKind;

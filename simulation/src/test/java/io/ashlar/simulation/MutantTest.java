@@ -2,13 +2,13 @@ package io.ashlar.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.iscsi.SessionRules;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.metadata.healing.HealingRules;
 import io.ashlar.replication.PgRules;
 import io.ashlar.simulation.check.Violation;
-import io.ashlar.simulation.mutant.Mutant;
 import io.ashlar.simulation.mutant.Mutants;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.simulation.seeds.Seeds;
+import io.ashlar.volume.rules.FenceRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.ashlar.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.simulation.mutant.Mutant;
 import io.ashlar.simulation.workload.Remapper;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.ashlar.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.simulation.workload.FaultInjector;
-import io.ashlar.simulation.workload.FaultKind;
+import io.ashlar.simulation.faults.FaultInjector;
+import io.ashlar.simulation.faults.FaultKind;
 import io.ashlar.simulation.world.SimNetwork;
 import java.util.EnumSet;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Clock;
+import io.ashlar.simulation.seeds.Seeds;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.ashlar.simulation;
 
-import io.ashlar.simulation.mutant.Mutant;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 

@@ -8,7 +8,7 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgRules;
-import io.ashlar.replication.ReplicationNode;
+import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimWorld;

@@ -5,6 +5,7 @@ import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.AccessKind;
 import io.ashlar.common.reservation.ReservationTable;
+import io.ashlar.volume.statistics.VolumeTotals;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.ashlar.volume;
 
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.Secret;
 
 /**
  * A temporary point-in-time image of a volume, taken at a host's request as the source of offloaded

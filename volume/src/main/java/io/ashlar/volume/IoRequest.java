@@ -1,8 +1,8 @@
 package io.ashlar.volume;
 
-import io.ashlar.common.CompareMark;
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.CompareMark;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.ReservationChange;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.ashlar.volume;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 
 /** The outcome of an {@link IoRequest}. */
 public sealed interface IoResult {

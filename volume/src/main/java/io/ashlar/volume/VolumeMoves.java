@@ -2,6 +2,8 @@ package io.ashlar.volume;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.volume.statistics.IoSample;
+import io.ashlar.volume.statistics.VolumeCounters;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;

@@ -1,10 +1,10 @@
 package io.ashlar.volume;
 
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.ChapSecrets;
+import io.ashlar.common.crypt.NvmeKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.IntSupplier;
 
 /**
- * The timeouts and limits of a {@link VolumeNode}. All must be positive.
+ * The timeouts and limits of a {@code VolumeNode}. All must be positive.
  *
  * @param ticketInterval how often an owner issues a new ticket
  * @param heartbeatInterval how often a node sends its newest ticket, which is also its heartbeat

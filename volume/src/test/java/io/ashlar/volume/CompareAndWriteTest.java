@@ -2,13 +2,13 @@ package io.ashlar.volume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.CompareMark;
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.CompareMark;
+import io.ashlar.common.data.Payload;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.volume.rules.FenceRules;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -2,15 +2,15 @@ package io.ashlar.volume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.volume.rules.FenceRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.ashlar.volume;
 
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;

@@ -1,13 +1,13 @@
 package io.ashlar.volume;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgRequest;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.volume.rules.FenceRules;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;

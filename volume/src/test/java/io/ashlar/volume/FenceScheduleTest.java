@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.ashlar.volume.FenceSchedule.Kind;
-import io.ashlar.volume.owner.FenceRules;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.rules.FenceRules;
+import io.ashlar.volume.rules.FenceRules.Rule;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;

@@ -12,7 +12,7 @@ import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.volume.rules.FenceRules;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,7 +1,7 @@
 package io.ashlar.volume;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Nexus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

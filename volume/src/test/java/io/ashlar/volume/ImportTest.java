@@ -8,7 +8,7 @@ import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.volume.Front.Sent;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.volume.rules.FenceRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

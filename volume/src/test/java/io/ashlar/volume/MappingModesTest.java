@@ -3,8 +3,8 @@ package io.ashlar.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.metadata.hosts.HostCommand;
@@ -15,7 +15,7 @@ import io.ashlar.metadata.projects.ProjectAmounts;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.PgRequest;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.volume.rules.FenceRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -10,7 +10,7 @@ import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationType;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.volume.rules.FenceRules;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -2,22 +2,23 @@ package io.ashlar.volume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.NvmeKeys;
-import io.ashlar.common.Payload;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.KeyId;
+import io.ashlar.common.crypt.NvmeKeys;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedNvmeKeys;
+import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.volume.rules.FenceRules;
+import io.ashlar.volume.service.Portals;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;

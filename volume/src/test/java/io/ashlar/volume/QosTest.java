@@ -11,7 +11,7 @@ import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.volume.rules.FenceRules;
 import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.data.Percentage;

@@ -3,15 +3,15 @@ package io.ashlar.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
-import io.ashlar.volume.owner.FenceRules;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.rules.FenceRules;
+import io.ashlar.volume.rules.FenceRules.Rule;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.ashlar.backup.format;
 
 import io.ashlar.common.Check;
-import io.ashlar.common.Nonces;
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.Nonces;
+import io.ashlar.common.crypt.Secret;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;

@@ -1,6 +1,6 @@
 package io.ashlar.backup.store;
 
-import io.ashlar.common.TrustedCas;
+import io.ashlar.common.crypt.TrustedCas;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

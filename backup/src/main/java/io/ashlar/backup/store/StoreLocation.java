@@ -1,6 +1,6 @@
 package io.ashlar.backup.store;
 
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.Secret;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.benchmarks.tools.Programs;
+import io.ashlar.benchmarks.tools.Workplace;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

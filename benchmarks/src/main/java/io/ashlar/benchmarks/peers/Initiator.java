@@ -1,5 +1,8 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.benchmarks.tools.BenchmarkException;
+import io.ashlar.benchmarks.tools.Programs;
+import io.ashlar.benchmarks.tools.Workplace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

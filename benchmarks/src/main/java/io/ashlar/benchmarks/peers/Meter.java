@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.benchmarks.tools.BenchmarkException;
+import io.ashlar.benchmarks.tools.Workplace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

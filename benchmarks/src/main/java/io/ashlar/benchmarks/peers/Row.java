@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.benchmarks.tools.BenchmarkException;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;

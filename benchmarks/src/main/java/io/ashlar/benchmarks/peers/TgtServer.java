@@ -1,5 +1,8 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.benchmarks.tools.BenchmarkException;
+import io.ashlar.benchmarks.tools.UnpackedDebian;
+import io.ashlar.benchmarks.tools.Workplace;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.benchmarks.tools.BenchmarkException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;

@@ -1,7 +1,7 @@
 package io.ashlar.chunkstore.journal;
 
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.WireFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

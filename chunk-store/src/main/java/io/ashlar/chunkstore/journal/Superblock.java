@@ -1,6 +1,6 @@
 package io.ashlar.chunkstore.journal;
 
-import io.ashlar.common.Crc32c;
+import io.ashlar.common.data.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;

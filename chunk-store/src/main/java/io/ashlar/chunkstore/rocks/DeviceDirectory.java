@@ -2,16 +2,16 @@ package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.Directories;
 import io.ashlar.chunkstore.DiskParts;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PayloadStore;
-import io.ashlar.chunkstore.rocks.db.Directories;
 import io.ashlar.chunkstore.rocks.db.RocksStore;
 import io.ashlar.chunkstore.rocks.index.FlushStamp;
 import io.ashlar.chunkstore.rocks.space.ReserveFile;
 import io.ashlar.common.DeviceId;
-import io.ashlar.common.PrivateDirectory;
 import io.ashlar.common.RandomSource;
+import io.ashlar.common.files.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,10 +24,10 @@ import org.rocksdb.RocksDBException;
 
 /** Formats a device directory, and verifies its identity before it is opened. */
 public final class DeviceDirectory {
-    static final String DATABASE = "db";
+    public static final String DATABASE = "db";
 
     /** The payload file, which includes the journal. */
-    static final String BLOCKS = "blocks";
+    public static final String BLOCKS = "blocks";
 
     /** The page map. */
     static final String PAGES = "pages";
@@ -45,7 +45,7 @@ public final class DeviceDirectory {
 
     private DeviceDirectory() {}
 
-    /** See {@link io.ashlar.chunkstore.RocksChunkDevice#format}. */
+    /** See {@link io.ashlar.chunkstore.service.RocksChunkDevice#format}. */
     public static DeviceId format(DeviceConfig config, RandomSource random) {
         Path directory = config.directory();
         Optional<DeviceIdentity> present = DeviceIdentity.read(directory);

@@ -1,9 +1,9 @@
 package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.NoSpace;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PayloadStore;
-import io.ashlar.chunkstore.rocks.db.NoSpace;
 import io.ashlar.chunkstore.rocks.io.WriteThread;
 import io.ashlar.common.FormatVersion;
 import java.io.IOException;

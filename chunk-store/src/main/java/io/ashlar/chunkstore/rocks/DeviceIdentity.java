@@ -1,11 +1,11 @@
 package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.chunkstore.DeviceException;
-import io.ashlar.chunkstore.rocks.db.Directories;
-import io.ashlar.common.Crc32c;
+import io.ashlar.chunkstore.Directories;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.data.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

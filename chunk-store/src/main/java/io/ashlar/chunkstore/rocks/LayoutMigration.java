@@ -1,11 +1,11 @@
 package io.ashlar.chunkstore.rocks;
 
+import io.ashlar.chunkstore.NoSpace;
 import io.ashlar.chunkstore.QueueActivity;
 import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.chunkstore.rocks.db.Batch;
 import io.ashlar.chunkstore.rocks.db.Failure;
 import io.ashlar.chunkstore.rocks.db.Keys;
-import io.ashlar.chunkstore.rocks.db.NoSpace;
 import io.ashlar.chunkstore.rocks.db.RocksStore;
 import io.ashlar.chunkstore.rocks.db.Seal;
 import io.ashlar.chunkstore.rocks.db.Threads;
@@ -22,7 +22,7 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.Clock;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -4,8 +4,10 @@ import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.Directories;
 import io.ashlar.chunkstore.GroupContents;
 import io.ashlar.chunkstore.Inspection;
+import io.ashlar.chunkstore.NoSpace;
 import io.ashlar.chunkstore.QueueActivity;
 import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.Space;
@@ -15,10 +17,8 @@ import io.ashlar.chunkstore.WriteSampler;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.chunkstore.queue.RequestQueue;
-import io.ashlar.chunkstore.rocks.db.Directories;
 import io.ashlar.chunkstore.rocks.db.Failure;
 import io.ashlar.chunkstore.rocks.db.Keys;
-import io.ashlar.chunkstore.rocks.db.NoSpace;
 import io.ashlar.chunkstore.rocks.db.RocksStore;
 import io.ashlar.chunkstore.rocks.db.Threads;
 import io.ashlar.chunkstore.rocks.index.BlockIndex;
@@ -57,11 +57,11 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.LayerSpan;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.WireFormatException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -344,7 +344,7 @@ public final class RocksDevice implements ChunkDevice {
         }
     }
 
-    /** See {@link io.ashlar.chunkstore.RocksChunkDevice#open}. */
+    /** See {@link io.ashlar.chunkstore.service.RocksChunkDevice#open}. */
     public static RocksDevice open(
             DeviceConfig config, IntPredicate compressedPools, Supplier<FormatVersion> active) {
         Path directory = config.directory();

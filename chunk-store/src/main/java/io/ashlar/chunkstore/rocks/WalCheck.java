@@ -1,9 +1,9 @@
 package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.chunkstore.rocks.io.PendingWrite;
-import io.ashlar.common.Crc32c;
 import io.ashlar.common.DeviceId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.WireFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -4,7 +4,7 @@ import static io.ashlar.chunkstore.journal.NumberedStore.FIRST_PAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

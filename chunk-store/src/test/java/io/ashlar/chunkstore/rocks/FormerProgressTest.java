@@ -7,7 +7,7 @@ import io.ashlar.chunkstore.rocks.db.Keys;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.ashlar.cli.backup;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Connection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

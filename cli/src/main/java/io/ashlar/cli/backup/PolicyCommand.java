@@ -2,9 +2,8 @@ package io.ashlar.cli.backup;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.commands.ClusterCommand;
-import io.ashlar.cli.common.Confirmation;
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.TimeSpan;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,17 +113,17 @@ final class PolicyCommand {
             return new Schemas.SetBackupPolicy(
                     repository,
                     withoutEmpty(volumes),
-                    every == null ? null : ClusterCommand.seconds(connection, every),
+                    every == null ? null : connection.seconds(every),
                     offset == null
                             ? null
                             : TimeSpan.secondsOfDay(offset)
-                                    .orElseGet(() -> ClusterCommand.seconds(connection, offset)),
+                                    .orElseGet(() -> connection.seconds(offset)),
                     last,
                     daily,
                     weekly,
                     monthly,
-                    ClusterCommand.bytes(connection, rate),
-                    verifyEvery == null ? null : ClusterCommand.seconds(connection, verifyEvery),
+                    connection.bytes(rate),
+                    verifyEvery == null ? null : connection.seconds(verifyEvery),
                     withoutEmpty(labels),
                     project,
                     forgetLost ? true : null);

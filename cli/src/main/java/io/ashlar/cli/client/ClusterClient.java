@@ -7,7 +7,7 @@ import io.ashlar.api.Response;
 import io.ashlar.api.TlsContexts;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.Reason;
-import io.ashlar.common.TrustedCas;
+import io.ashlar.common.crypt.TrustedCas;
 import io.ashlar.security.ClusterTrust;
 import java.io.IOException;
 import java.net.ConnectException;

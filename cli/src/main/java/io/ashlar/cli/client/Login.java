@@ -1,6 +1,6 @@
 package io.ashlar.cli.client;
 
-import io.ashlar.common.DurableFile;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.security.ClusterTrust;
 import io.ashlar.security.CredentialException;
 import io.ashlar.security.CredentialFile;

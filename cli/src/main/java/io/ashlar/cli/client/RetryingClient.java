@@ -2,9 +2,9 @@ package io.ashlar.cli.client;
 
 import io.ashlar.api.Response;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Reason;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package io.ashlar.cli.client;
 
 import io.ashlar.cli.common.CliException;
-import io.ashlar.cli.setup.NodeFile;
 import io.ashlar.security.ClusterTrust;
 import io.ashlar.security.CredentialException;
 import io.ashlar.security.CredentialFile;

@@ -2,7 +2,7 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.setup.InitCommand;
 import io.ashlar.cli.setup.SecureCommand;
@@ -106,13 +106,13 @@ public final class ClusterCommand {
                                 "PATCH",
                                 "/v1/settings",
                                 new Schemas.Settings(
-                                        away == null ? null : seconds(connection, away),
+                                        away == null ? null : connection.seconds(away),
                                         moves,
                                         rebalance,
-                                        bytes(connection, copyMin),
-                                        bytes(connection, copyMax),
+                                        connection.bytes(copyMin),
+                                        connection.bytes(copyMax),
                                         explicitAlua,
-                                        trash == null ? null : seconds(connection, trash),
+                                        trash == null ? null : connection.seconds(trash),
                                         voters == null ? null : voters(connection, voters)));
         connection.print(json, () -> text(ClusterClient.convert(json, Schemas.Settings.class)));
     }
@@ -124,26 +124,9 @@ public final class ClusterCommand {
         return text.equals("auto") ? 0 : Integer.parseInt(text);
     }
 
-    public static long seconds(Connection connection, String text) {
-        if (TimeSpan.isAmbiguous(text)) {
-            throw connection.usage(
-                    "'" + text + "' could mean minutes or months; write for example 1min or 30d");
-        }
-        return TimeSpan.seconds(text)
-                .orElseThrow(() ->
-                        connection.usage(
-                                "'"
-                                        + text
-                                        + "' is not a time; write for example 90s, 10min, 2h or 1d"));
-    }
 
-    public static @Nullable Long bytes(Connection connection, @Nullable String text) {
-        try {
-            return text == null ? null : ByteSize.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw connection.usage(String.valueOf(e.getMessage()));
-        }
-    }
+
+
 
     private static String text(Schemas.Settings settings) {
         return "away            "

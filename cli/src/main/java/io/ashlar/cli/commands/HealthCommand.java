@@ -2,8 +2,8 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
+import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.HealthText;
 import io.ashlar.security.CredentialException;
 import java.util.concurrent.Callable;
@@ -75,7 +75,7 @@ public final class HealthCommand implements Callable<Integer> {
                             description = "How long, for example 2h or 7d; at most 365d.")
                     String time) {
         refuseOptionsBeforeVerb(target);
-        var request = new Schemas.SetMute(subject, ClusterCommand.seconds(target, time));
+        var request = new Schemas.SetMute(subject, target.seconds(time));
         JsonNode json = target.client().change("PUT", mutePath(code), request);
         target.print(json, () -> HealthText.mute(ClusterClient.convert(json, Schemas.Mute.class)));
     }

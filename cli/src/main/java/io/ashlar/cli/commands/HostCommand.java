@@ -2,13 +2,13 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.common.Confirmation;
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.SecretFile;
 import io.ashlar.cli.text.StatusText;
 import io.ashlar.cli.text.Table;
-import io.ashlar.common.Nonces;
-import io.ashlar.common.NvmeKey;
+import io.ashlar.common.crypt.Nonces;
+import io.ashlar.common.crypt.NvmeKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

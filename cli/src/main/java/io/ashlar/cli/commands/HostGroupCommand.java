@@ -2,8 +2,8 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.common.Confirmation;
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.text.HostGroupText;
 import java.util.List;
 import picocli.CommandLine.Command;

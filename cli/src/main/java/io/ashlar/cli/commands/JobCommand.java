@@ -2,12 +2,11 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.text.JobText;
 import io.ashlar.cli.text.Table;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -83,62 +82,32 @@ public final class JobCommand {
                     return "job "
                             + job.id()
                             + " started: "
-                            + what(job)
+                            + JobText.what(job)
                             + "; 'ashlar job show "
                             + job.id()
                             + "' tells how far it is\n";
                 });
     }
 
-    private static String what(Schemas.Job job) {
-        String kind = job.kind().toLowerCase(Locale.ROOT);
-        if (job.node() != null) {
-            return kind + " of node " + job.node();
-        }
-        if (job.pool() != null) {
-            return "move of volume " + job.volume() + " to pool " + job.pool();
-        }
-        if (job.deep() == null) {
-            return job.volume() == null ? kind : kind + " of volume " + job.volume();
-        }
-        return (job.deep() ? "deep " : "light ")
-                + kind
-                + " of "
-                + (job.volume() == null ? "all volumes" : "volume " + job.volume());
-    }
 
-    /** One line about a job, for the cluster's status. */
-    public static String line(Schemas.Job job) {
-        return job.id()
-                + ": "
-                + what(job)
-                + ", "
-                + job.state().toLowerCase(Locale.ROOT)
-                + ", "
-                + progress(job)
-                + (job.note() == null ? "" : "; " + job.note())
-                + "\n";
-    }
 
-    private static String progress(Schemas.Job job) {
-        return job.done() + " of " + job.total() + " " + job.unit();
-    }
 
-    private static String or(@Nullable String text, String other) {
-        return Objects.requireNonNullElse(text, other);
-    }
+
+
+
+
 
     static String table(List<Schemas.Job> jobs) {
         Table table = new Table("JOB", "WHAT", "STATE", "PROGRESS", "STARTED", "ENDED", "NOTE");
         for (Schemas.Job job : jobs) {
             table.row(
                     job.id(),
-                    what(job),
+                    JobText.what(job),
                     job.state().toLowerCase(Locale.ROOT),
-                    progress(job),
+                    JobText.progress(job),
                     job.started(),
-                    or(job.ended(), "-"),
-                    or(job.note(), ""));
+                    JobText.or(job.ended(), "-"),
+                    JobText.or(job.note(), ""));
         }
         return table.render();
     }
@@ -146,14 +115,14 @@ public final class JobCommand {
     private static String one(Schemas.Job job) {
         StringBuilder text = new StringBuilder();
         text.append("job       ").append(job.id()).append('\n');
-        text.append("what      ").append(what(job)).append('\n');
+        text.append("what      ").append(JobText.what(job)).append('\n');
         text.append("state     ").append(job.state().toLowerCase(Locale.ROOT)).append('\n');
-        text.append("progress  ").append(progress(job)).append('\n');
+        text.append("progress  ").append(JobText.progress(job)).append('\n');
         text.append("started   ").append(job.started()).append(", ").append(job.startedBy());
         text.append('\n');
         if (job.ended() != null) {
             text.append("ended     ").append(job.ended()).append(", ");
-            text.append(or(job.endedBy(), "unknown")).append('\n');
+            text.append(JobText.or(job.endedBy(), "unknown")).append('\n');
         }
         if (job.note() != null) {
             text.append("note      ").append(job.note()).append('\n');

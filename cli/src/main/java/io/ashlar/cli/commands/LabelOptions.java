@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Connection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

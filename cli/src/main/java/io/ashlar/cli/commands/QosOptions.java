@@ -2,10 +2,8 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.common.Connection;
-import io.ashlar.common.ByteSize;
-import java.util.ArrayList;
-import java.util.List;
+import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.text.VolumeText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -52,32 +50,17 @@ public final class QosOptions {
         Schemas.Qos wanted =
                 new Schemas.Qos(
                         iops,
-                        ClusterCommand.bytes(connection, bandwidth),
-                        burst == null ? null : ClusterCommand.seconds(connection, burst));
+                        connection.bytes(bandwidth),
+                        burst == null ? null : connection.seconds(burst));
         JsonNode json = connection.client().change("PUT", path + "/qos", wanted);
         connection.print(
                 json,
                 () ->
                         name
                                 + " is limited to "
-                                + text(ClusterClient.convert(json, Schemas.Qos.class))
+                                + VolumeText.qos(ClusterClient.convert(json, Schemas.Qos.class))
                                 + "\n");
     }
 
-    public static String text(Schemas.@Nullable Qos limits) {
-        if (limits == null) {
-            return "none";
-        }
-        List<String> parts = new ArrayList<>();
-        if (limits.iops() != null) {
-            parts.add(limits.iops() + " commands/s");
-        }
-        if (limits.bytesPerSecond() != null) {
-            parts.add(ByteSize.format(limits.bytesPerSecond()) + "/s");
-        }
-        if (limits.burstSeconds() != null) {
-            parts.add("bursts of " + limits.burstSeconds() + " s");
-        }
-        return String.join(", ", parts);
-    }
+
 }

@@ -2,8 +2,8 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.common.Confirmation;
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Connection;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -95,7 +95,7 @@ final class RewindCommand implements Callable<Integer> {
             throw connection.usage("give either --to or --by");
         }
         if (by != null) {
-            return Instant.now().minusSeconds(ClusterCommand.seconds(connection, by));
+            return Instant.now().minusSeconds(connection.seconds(by));
         }
         try {
             return TIME.parse(String.valueOf(to).strip().replace(' ', 'T'), Instant::from);

@@ -2,8 +2,8 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.common.Confirmation;
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.VolumeText;
 import java.util.ArrayList;
@@ -70,11 +70,11 @@ final class ScheduleCommand {
         Schemas.SetSchedule wanted =
                 new Schemas.SetSchedule(
                         volumes,
-                        ClusterCommand.seconds(connection, every),
+                        connection.seconds(every),
                         at == null
                                 ? null
                                 : TimeSpan.secondsOfDay(at)
-                                        .orElseGet(() -> ClusterCommand.seconds(connection, at)),
+                                        .orElseGet(() -> connection.seconds(at)),
                         keep);
         Losses losses =
                 confirmation.showsAction()

@@ -2,13 +2,13 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
+import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.RetryingClient;
-import io.ashlar.cli.common.Confirmation;
-import io.ashlar.cli.common.Connection;
-import io.ashlar.cli.common.SnapshotName;
+import io.ashlar.cli.client.SnapshotName;
+import io.ashlar.cli.export.ExtentPages;
 import io.ashlar.cli.text.ExtentText;
 import io.ashlar.cli.text.VolumeText;
-import io.ashlar.cli.transfer.ExtentPages;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.common.DurableFile;
+import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

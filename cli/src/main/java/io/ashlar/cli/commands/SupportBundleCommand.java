@@ -1,8 +1,8 @@
 package io.ashlar.cli.commands;
 
 import io.ashlar.api.Response;
+import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.common.OutputFiles;
 import io.ashlar.cli.common.PrivateFile;
 import io.ashlar.common.ByteSize;

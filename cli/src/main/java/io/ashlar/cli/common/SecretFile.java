@@ -1,9 +1,9 @@
 package io.ashlar.cli.common;
 
-import io.ashlar.common.ChapSecrets;
-import io.ashlar.common.NvmeKey;
 import io.ashlar.common.Reason;
-import io.ashlar.common.SavedText;
+import io.ashlar.common.crypt.ChapSecrets;
+import io.ashlar.common.crypt.NvmeKey;
+import io.ashlar.common.files.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

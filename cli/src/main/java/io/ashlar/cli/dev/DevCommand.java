@@ -1,8 +1,8 @@
 package io.ashlar.cli.dev;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.text.StatusText;
 import io.ashlar.cli.text.Terminal;
 import io.ashlar.common.ByteSize;

@@ -2,7 +2,7 @@ package io.ashlar.cli.dev;
 
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.setup.NodeJvm;
-import io.ashlar.common.DurableFile;
+import io.ashlar.common.files.DurableFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;

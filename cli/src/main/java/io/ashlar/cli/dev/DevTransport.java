@@ -1,6 +1,6 @@
 package io.ashlar.cli.dev;
 
-import io.ashlar.common.SavedText;
+import io.ashlar.common.files.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

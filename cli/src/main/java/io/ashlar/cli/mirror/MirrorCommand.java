@@ -3,10 +3,9 @@ package io.ashlar.cli.mirror;
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.MirrorStatus;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.commands.ClusterCommand;
+import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.cli.common.Confirmation;
-import io.ashlar.cli.common.Connection;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
@@ -90,8 +89,8 @@ public final class MirrorCommand {
                         settings.pool,
                         settings.rpo == null
                                 ? null
-                                : ClusterCommand.seconds(connection, settings.rpo),
-                        ClusterCommand.bytes(connection, settings.rate),
+                                : connection.seconds(settings.rpo),
+                        connection.bytes(settings.rate),
                         null,
                         settings.snapshots);
         List<String> removed =

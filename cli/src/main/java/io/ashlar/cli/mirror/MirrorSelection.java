@@ -1,7 +1,7 @@
 package io.ashlar.cli.mirror;
 
-import io.ashlar.cli.common.Confirmation;
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Connection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,8 +1,8 @@
 package io.ashlar.cli.mirror;
 
 import io.ashlar.api.Schemas.MirrorStatus;
+import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.PolledProgress;
 import java.time.Duration;
 import java.util.Optional;

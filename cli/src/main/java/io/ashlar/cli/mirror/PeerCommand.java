@@ -2,8 +2,8 @@ package io.ashlar.cli.mirror;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.cli.common.Confirmation;
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.SecretFile;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

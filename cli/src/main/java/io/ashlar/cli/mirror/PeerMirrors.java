@@ -1,9 +1,9 @@
 package io.ashlar.cli.mirror;
 
 import io.ashlar.api.Schemas.MirrorStatus;
+import io.ashlar.cli.client.Confirmation;
+import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.cli.common.Confirmation;
-import io.ashlar.cli.common.Connection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;

@@ -1,5 +1,6 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.cli.client.NodeFile;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 

@@ -1,5 +1,6 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.security.CertificateAuthority;
 import java.security.KeyPair;

@@ -1,8 +1,9 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.TlsDirectory;
 import java.io.IOException;

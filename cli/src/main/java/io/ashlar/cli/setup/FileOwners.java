@@ -1,5 +1,6 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.cli.client.NodeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

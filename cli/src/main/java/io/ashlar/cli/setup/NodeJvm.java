@@ -1,6 +1,6 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.common.DataMemory;
+import io.ashlar.common.data.DataMemory;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

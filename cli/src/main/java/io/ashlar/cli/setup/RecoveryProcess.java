@@ -1,8 +1,9 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.common.NativeLibraries;
 import io.ashlar.common.Reason;
+import io.ashlar.common.files.NativeLibraries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

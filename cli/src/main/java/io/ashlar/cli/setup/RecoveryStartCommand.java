@@ -1,6 +1,6 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.client.Confirmation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;

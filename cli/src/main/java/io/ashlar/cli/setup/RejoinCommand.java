@@ -1,8 +1,9 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
+import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,7 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.common.NativeLibraries;
+import io.ashlar.cli.client.NodeFile;
+import io.ashlar.common.files.NativeLibraries;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;

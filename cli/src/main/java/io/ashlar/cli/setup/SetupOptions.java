@@ -1,5 +1,6 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.cli.client.NodeFile;
 import io.netty.util.NetUtil;
 import java.net.Inet6Address;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.ashlar.cli.text;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Connection;
 import java.io.PrintWriter;
 import java.util.Iterator;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.ashlar.cli.text;
 
-import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.client.Connection;
 import org.jspecify.annotations.Nullable;
 
 /** A progress bar for work that the cluster does, and may start again. */

@@ -1,8 +1,6 @@
 package io.ashlar.cli.text;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.commands.JobCommand;
-import io.ashlar.cli.commands.QosOptions;
 import io.ashlar.common.ByteSize;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,7 +67,7 @@ public final class StatusText {
             text.append("          'ashlar health' explains the effects and remedies\n");
         }
         if (status.jobs() != null) {
-            status.jobs().forEach(job -> text.append("job       ").append(JobCommand.line(job)));
+            status.jobs().forEach(job -> text.append("job       ").append(JobText.line(job)));
         }
         text.append('\n');
         text.append(nodes(status.nodes()));
@@ -386,7 +384,7 @@ public final class StatusText {
                     .append(volume.durability())
                     .append(", on the disks after a flush\n");
         }
-        text.append("limits       ").append(QosOptions.text(volume.qos())).append('\n');
+        text.append("limits       ").append(VolumeText.qos(volume.qos())).append('\n');
         if (volume.standbyOf() != null) {
             text.append("standby      of mirror ")
                     .append(volume.standbyOf())
@@ -490,7 +488,7 @@ public final class StatusText {
                     pool.inSyncMin(),
                     pool.compression(),
                     pool.volumes(),
-                    QosOptions.text(pool.qos()));
+                    VolumeText.qos(pool.qos()));
         }
         return table.render();
     }

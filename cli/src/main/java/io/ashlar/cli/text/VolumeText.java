@@ -3,10 +3,12 @@ package io.ashlar.cli.text;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.common.ByteSize;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Formats labels, snapshots, schedules and the trash. */
 public final class VolumeText {
@@ -104,4 +106,23 @@ public final class VolumeText {
         }
         return table.render();
     }
+
+    public static String qos(Schemas.@Nullable Qos limits) {
+        if (limits == null) {
+            return "none";
+        }
+        List<String> parts = new ArrayList<>();
+        if (limits.iops() != null) {
+            parts.add(limits.iops() + " commands/s");
+        }
+        if (limits.bytesPerSecond() != null) {
+            parts.add(ByteSize.format(limits.bytesPerSecond()) + "/s");
+        }
+        if (limits.burstSeconds() != null) {
+            parts.add("bursts of " + limits.burstSeconds() + " s");
+        }
+        return String.join(", ", parts);
+    }
+
+
 }

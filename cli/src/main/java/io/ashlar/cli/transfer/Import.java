@@ -2,13 +2,13 @@ package io.ashlar.cli.transfer;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
+import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.text.Progress;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Reason;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.common.stream.StreamHeader;
 import io.ashlar.common.stream.StreamReader;
 import io.ashlar.common.stream.StreamRecord;

@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs {@code qemu-img} to read and write image formats. */
-final class QemuImg {
+public final class QemuImg {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private QemuImg() {}
@@ -27,7 +27,7 @@ final class QemuImg {
      * @param instead the alternative to suggest
      * @throws CliException if it is not installed
      */
-    static void check(String need, String instead) {
+    public static void check(String need, String instead) {
         try {
             run(List.of("qemu-img", "--version"));
         } catch (IOException e) {
@@ -154,7 +154,7 @@ final class QemuImg {
                 : List.of("-f", format, name(image));
     }
 
-    static void toQcow2(Path raw, Path file) throws IOException {
+    public static void toQcow2(Path raw, Path file) throws IOException {
         Path fresh = file.resolveSibling(file.getFileName() + ".qcow2-part");
         PrivateFile.create(fresh).close();
         run(List.of("qemu-img", "convert", "-f", "raw", "-O", "qcow2", name(raw), name(fresh)));

@@ -1,7 +1,7 @@
 package io.ashlar.cli.transfer;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
 import java.util.Arrays;
 
 /** Joins adjacent pieces of a disk into large writes, and omits zeros. Not thread-safe. */

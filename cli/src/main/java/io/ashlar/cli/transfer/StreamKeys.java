@@ -2,20 +2,20 @@ package io.ashlar.cli.transfer;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
-import io.ashlar.common.Payload;
-import io.ashlar.common.Secret;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.common.crypt.StreamKey;
+import io.ashlar.common.data.Payload;
 import java.util.Base64;
 
 /**
  * Keys of encrypted streams. Nodes wrap and unwrap them, because only nodes have the cluster keys.
  */
-final class StreamKeys {
+public final class StreamKeys {
     private StreamKeys() {}
 
-    static StreamKey create(ClusterClient client) {
+    public static StreamKey create(ClusterClient client) {
         Schemas.StreamKey made =
                 ClusterClient.convert(
                         client.change("POST", "/v1/stream-keys", null),
@@ -28,7 +28,7 @@ final class StreamKeys {
     /**
      * @throws io.ashlar.cli.common.CliException naming the cluster key, if the node lacks it
      */
-    static Secret open(ClusterClient client, Sealed sealed) {
+    public static Secret open(ClusterClient client, Sealed sealed) {
         var request =
                 new Schemas.OpenStreamKey(
                         sealed.key().toString(),

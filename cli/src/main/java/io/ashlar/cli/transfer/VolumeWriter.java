@@ -4,7 +4,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.Progress;
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cli.FakeCluster;
 import io.ashlar.cli.common.CliException;
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.stream.StreamHeader;
 import io.ashlar.common.stream.StreamWriter;
 import java.io.ByteArrayInputStream;

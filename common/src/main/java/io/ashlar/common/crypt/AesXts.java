@@ -1,7 +1,6 @@
 package io.ashlar.common.crypt;
 
 import io.ashlar.common.Check;
-import io.ashlar.common.Secret;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

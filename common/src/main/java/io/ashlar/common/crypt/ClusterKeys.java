@@ -1,7 +1,6 @@
 package io.ashlar.common.crypt;
 
-import io.ashlar.common.Payload;
-import io.ashlar.common.Secret;
+import io.ashlar.common.data.Payload;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -1,6 +1,5 @@
 package io.ashlar.common.crypt;
 
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
 import java.util.Optional;
 

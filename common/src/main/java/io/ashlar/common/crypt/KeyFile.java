@@ -1,9 +1,8 @@
 package io.ashlar.common.crypt;
 
-import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
-import io.ashlar.common.SavedText;
-import io.ashlar.common.Secret;
+import io.ashlar.common.files.DurableFile;
+import io.ashlar.common.files.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;

@@ -1,6 +1,6 @@
 package io.ashlar.common.crypt;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 
 /**
  * A secret encrypted with a cluster key, safe to store and send. Sealing the same secret twice

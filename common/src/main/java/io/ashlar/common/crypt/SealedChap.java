@@ -1,7 +1,5 @@
 package io.ashlar.common.crypt;
 
-import io.ashlar.common.ChapSecrets;
-import io.ashlar.common.Secret;
 import java.util.Optional;
 
 /**

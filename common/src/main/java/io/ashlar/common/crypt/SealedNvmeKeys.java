@@ -1,7 +1,5 @@
 package io.ashlar.common.crypt;
 
-import io.ashlar.common.NvmeKey;
-import io.ashlar.common.NvmeKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.ashlar.common.crypt;
 
-import io.ashlar.common.Secret;
 import java.util.Optional;
 
 /** The key of a volume's data, which is sealed with a cluster key wherever it is kept. */

@@ -2,8 +2,8 @@ package io.ashlar.common.reservation;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.ashlar.common.stream;
 
-import io.ashlar.common.Crc32c;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.WireFormatException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

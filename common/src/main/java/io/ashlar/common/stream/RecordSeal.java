@@ -1,9 +1,9 @@
 package io.ashlar.common.stream;
 
 import io.ashlar.common.Check;
-import io.ashlar.common.Secret;
-import io.ashlar.common.WireFormatException;
 import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.data.WireFormatException;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,11 +1,11 @@
 package io.ashlar.common.stream;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import java.util.UUID;

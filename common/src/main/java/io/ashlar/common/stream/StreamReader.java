@@ -1,9 +1,9 @@
 package io.ashlar.common.stream;
 
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
-import io.ashlar.common.Secret;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.WireFormatException;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;
 import java.io.IOException;

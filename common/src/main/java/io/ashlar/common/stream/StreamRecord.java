@@ -1,6 +1,6 @@
 package io.ashlar.common.stream;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 
 /** A record after the stream's header; records are in volume offset order. */
 public sealed interface StreamRecord {

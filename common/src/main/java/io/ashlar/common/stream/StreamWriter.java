@@ -1,9 +1,9 @@
 package io.ashlar.common.stream;
 
 import io.ashlar.common.Check;
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;

@@ -3,7 +3,6 @@ package io.ashlar.common.crypt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.RandomSource;
-import io.ashlar.common.Secret;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;

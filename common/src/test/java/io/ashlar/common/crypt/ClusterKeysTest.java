@@ -3,9 +3,7 @@ package io.ashlar.common.crypt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.common.ChapSecrets;
-import io.ashlar.common.Payload;
-import io.ashlar.common.Secret;
+import io.ashlar.common.data.Payload;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,14 +3,14 @@ package io.ashlar.common.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
-import io.ashlar.common.Secret;
-import io.ashlar.common.WireFormatException;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.common.crypt.StreamKey;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.WireFormatException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;

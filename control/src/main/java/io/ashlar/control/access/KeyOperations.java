@@ -2,16 +2,16 @@ package io.ashlar.control.access;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.NvmeKeys;
-import io.ashlar.common.Payload;
-import io.ashlar.common.Secret;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.KeyId;
+import io.ashlar.common.crypt.NvmeKeys;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.common.crypt.StreamKey;
 import io.ashlar.common.crypt.VolumeKey;
+import io.ashlar.common.data.Payload;
 import io.ashlar.control.cluster.ClusterOperations;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ChangeRequest;
@@ -333,7 +333,7 @@ public final class KeyOperations {
             return false;
         }
         var secrets = host.chap(keys).orElseThrow();
-        if (secrets.equals(io.ashlar.common.ChapSecrets.UNREADABLE)) {
+        if (secrets.equals(io.ashlar.common.crypt.ChapSecrets.UNREADABLE)) {
             throw unreadable("the secrets of host " + host.name(), keyOf(host));
         }
         SealedChap chap = SealedChap.of(keys, host.name(), secrets);

@@ -1,7 +1,7 @@
 package io.ashlar.control.access;
 
-import io.ashlar.common.Secret;
 import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.security.Secrets;
 import java.security.MessageDigest;
 import java.util.HexFormat;

@@ -7,7 +7,7 @@ import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.backup.store.StoreLocation;
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.control.access.KeyOperations;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;

@@ -2,12 +2,12 @@ package io.ashlar.control.contents;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;

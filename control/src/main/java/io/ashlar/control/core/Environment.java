@@ -1,9 +1,9 @@
 package io.ashlar.control.core;
 
 import io.ashlar.common.Clock;
-import io.ashlar.common.Nonces;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.UUID;

@@ -2,9 +2,9 @@ package io.ashlar.control.health;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import io.ashlar.volume.IoKind;
-import io.ashlar.volume.IoSample;
-import io.ashlar.volume.LatencyBuckets;
+import io.ashlar.volume.statistics.IoKind;
+import io.ashlar.volume.statistics.IoSample;
+import io.ashlar.volume.statistics.LatencyBuckets;
 import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.Map;

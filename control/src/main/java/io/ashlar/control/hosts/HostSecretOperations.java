@@ -1,14 +1,14 @@
 package io.ashlar.control.hosts;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.InitiatorName;
-import io.ashlar.common.NvmeKey;
-import io.ashlar.common.NvmeKeys;
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.common.crypt.NvmeKey;
+import io.ashlar.common.crypt.NvmeKeys;
 import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.control.access.KeyOperations;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;

@@ -1,11 +1,11 @@
 package io.ashlar.control.snapshots;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
-import io.ashlar.common.PieceSums;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.PieceSums;
 import io.ashlar.control.contents.ImportWrites;
 import io.ashlar.control.contents.SnapshotContents;
 import io.ashlar.control.contents.TransferThrottle;

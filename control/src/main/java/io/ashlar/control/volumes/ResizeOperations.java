@@ -1,8 +1,8 @@
 package io.ashlar.control.volumes;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.common.Secret;
 import io.ashlar.common.crypt.CopyPointKey;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.control.contents.SnapshotContents;
 import io.ashlar.control.core.Barriers;
 import io.ashlar.control.core.ChangeRequest;

@@ -3,12 +3,12 @@ package io.ashlar.control.backups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.common.Nonces;
-import io.ashlar.common.Payload;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.KeyId;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.data.Payload;
 import io.ashlar.control.core.Environment;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupPolicy;

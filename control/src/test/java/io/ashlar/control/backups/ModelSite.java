@@ -9,7 +9,7 @@ import io.ashlar.backup.Image;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.SeriesContents;
 import io.ashlar.backup.format.RepositoryKey;
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.Secret;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -6,11 +6,8 @@ import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.Build;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Crc32c;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Nonces;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
@@ -19,6 +16,9 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.WallClock;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.KeyId;
+import io.ashlar.common.crypt.Nonces;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
 import io.ashlar.control.Operations;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
@@ -57,11 +57,11 @@ import io.ashlar.volume.HostFencing;
 import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
-import io.ashlar.volume.IoSample;
 import io.ashlar.volume.MoveResult;
-import io.ashlar.volume.VolumeCounters;
 import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeSnapshots;
+import io.ashlar.volume.statistics.IoSample;
+import io.ashlar.volume.statistics.VolumeCounters;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,7 +91,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** The real interface of one node of a small cluster; the others answer as they are told. */
 public class ApiFixture {
     public final FakeMetadata metadata = Fixtures.founded();
-    final Set<Integer> down = new HashSet<>();
+    public final Set<Integer> down = new HashSet<>();
 
     /** Nodes that answer heartbeats although they are in {@link #down}. */
     final Set<Integer> heartbeats = new HashSet<>();
@@ -112,11 +112,11 @@ public class ApiFixture {
 
     public final AdminApi api = api(Optional.empty());
 
-    final AdminApi api(Optional<ApiSecurity> security) {
+    public final AdminApi api(Optional<ApiSecurity> security) {
         return api(new FakeLocal(), security);
     }
 
-    final AdminApi api(LocalNode node, Optional<ApiSecurity> security) {
+    public final AdminApi api(LocalNode node, Optional<ApiSecurity> security) {
         var env =
                 new Environment(
                         System::nanoTime,
@@ -149,7 +149,7 @@ public class ApiFixture {
     final List<IoRequest> imported = new ArrayList<>();
 
     /** Whether volumes differ from their snapshots, in block 3 of {@link #changedChunks}. */
-    boolean isChanged;
+    public boolean isChanged;
 
     final SortedSet<Long> changedChunks = new TreeSet<>(Set.of(1L));
 
@@ -162,7 +162,7 @@ public class ApiFixture {
     private final AtomicLong clockNanos = new AtomicLong(7_000_000_000L);
 
     static final FakeMoves MOVES = new FakeMoves();
-    static final LocalKeys KEYS =
+    public static final LocalKeys KEYS =
             new LocalKeys(
                     ClusterKeys.of(List.of(ClusterKeys.newKey(), ClusterKeys.newKey())),
                     Optional.empty());
@@ -521,7 +521,7 @@ public class ApiFixture {
                         key));
     }
 
-    <T> T get(String path, Class<T> type) {
+    public <T> T get(String path, Class<T> type) {
         ApiResponse response = send("GET", path, "");
         assertThat(response.status()).isEqualTo(200);
         return Json.MAPPER.readValue(response.body(), type);

@@ -3,12 +3,12 @@ package io.ashlar.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.KeyId;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;

@@ -15,7 +15,7 @@ import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.testsupport.Fixtures;
 import io.ashlar.volume.VolumeInfo;
-import io.ashlar.volume.ingress.Visibility;
+import io.ashlar.volume.rules.Visibility;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

@@ -3,10 +3,10 @@ package io.ashlar.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.common.Nonces;
-import io.ashlar.common.NvmeKey;
-import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.common.crypt.Nonces;
+import io.ashlar.common.crypt.NvmeKey;
+import io.ashlar.common.crypt.NvmeKeys;
 import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.metadata.hosts.HostCommand;

@@ -3,7 +3,7 @@ package io.ashlar.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.common.Crc32c;
+import io.ashlar.common.data.Crc32c;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;

@@ -17,7 +17,7 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.Fixtures;
-import io.ashlar.volume.LatencyBuckets;
+import io.ashlar.volume.statistics.LatencyBuckets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.ashlar.http.contract.Json;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.volume.MoveResult;
-import io.ashlar.volume.VolumeCounters;
+import io.ashlar.volume.statistics.VolumeCounters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.login;
 
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.Secret;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;

@@ -1,10 +1,10 @@
 package io.ashlar.iscsi.login;
 
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.InitiatorName;
-import io.ashlar.common.Nonces;
-import io.ashlar.common.Payload;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.crypt.ChapSecrets;
+import io.ashlar.common.crypt.Nonces;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.iscsi.pdu.LoginRequestPdu;
 import io.ashlar.iscsi.pdu.LoginResponsePdu;
 import io.ashlar.iscsi.pdu.LoginStatus;

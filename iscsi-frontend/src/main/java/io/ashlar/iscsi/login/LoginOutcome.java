@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.login;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.pdu.LoginResponsePdu;
 import io.ashlar.iscsi.pdu.LoginStatus;
 

@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.pdu;
 
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.netty.buffer.ByteBuf;
 
 /**

@@ -1,8 +1,8 @@
 package io.ashlar.iscsi.pdu;
 
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.DataArea;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.DataArea;
+import io.ashlar.common.data.WireFormatException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 

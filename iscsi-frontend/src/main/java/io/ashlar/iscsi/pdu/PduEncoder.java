@@ -1,7 +1,7 @@
 package io.ashlar.iscsi.pdu;
 
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
 import io.netty.buffer.ByteBuf;
 
 /** Writes whole PDUs: header, header digest, data, padding, data digest, RFC 7143 section 11.1. */

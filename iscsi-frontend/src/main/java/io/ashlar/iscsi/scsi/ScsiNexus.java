@@ -1,12 +1,12 @@
 package io.ashlar.iscsi.scsi;
 
-import io.ashlar.common.Nonces;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.Notice;
-import io.ashlar.iscsi.SessionRules;
-import io.ashlar.iscsi.SessionRules.Rule;
+import io.ashlar.iscsi.rules.SessionRules;
+import io.ashlar.iscsi.rules.SessionRules.Rule;
 import io.ashlar.iscsi.scsi.CommandTable.Access;
 import io.ashlar.iscsi.scsi.CommandTable.Command;
 import io.ashlar.iscsi.scsi.block.LostBlock;

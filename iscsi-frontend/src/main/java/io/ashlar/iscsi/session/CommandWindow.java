@@ -1,9 +1,9 @@
 package io.ashlar.iscsi.session;
 
 import io.ashlar.common.Check;
-import io.ashlar.iscsi.SessionRules;
-import io.ashlar.iscsi.SessionRules.Rule;
 import io.ashlar.iscsi.pdu.SerialNumber;
+import io.ashlar.iscsi.rules.SessionRules;
+import io.ashlar.iscsi.rules.SessionRules.Rule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

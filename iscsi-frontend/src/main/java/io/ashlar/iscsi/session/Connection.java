@@ -1,8 +1,7 @@
 package io.ashlar.iscsi.session;
 
-import io.ashlar.common.DataArea;
-import io.ashlar.common.Payload;
-import io.ashlar.iscsi.SessionRules.Rule;
+import io.ashlar.common.data.DataArea;
+import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.login.SessionParameters;
 import io.ashlar.iscsi.pdu.AsyncMessagePdu;
 import io.ashlar.iscsi.pdu.Bhs;
@@ -19,11 +18,12 @@ import io.ashlar.iscsi.pdu.ScsiResponsePdu;
 import io.ashlar.iscsi.pdu.TargetPdu;
 import io.ashlar.iscsi.pdu.TaskManagementRequestPdu;
 import io.ashlar.iscsi.pdu.TextRequestPdu;
+import io.ashlar.iscsi.rules.SessionRules.Rule;
 import io.ashlar.iscsi.scsi.task.ScsiStatus;
 import io.ashlar.volume.Association;
-import io.ashlar.volume.ConnectionCredit;
 import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.HostConnection;
+import io.ashlar.volume.memory.ConnectionCredit;
 import org.jspecify.annotations.Nullable;
 
 /**

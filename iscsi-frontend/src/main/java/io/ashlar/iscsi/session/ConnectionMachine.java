@@ -1,9 +1,9 @@
 package io.ashlar.iscsi.session;
 
 import io.ashlar.common.Check;
-import io.ashlar.common.DataArea;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
+import io.ashlar.common.data.DataArea;
+import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.login.LoginIdentity;
 import io.ashlar.iscsi.login.LoginMachine;
 import io.ashlar.iscsi.login.LoginOutcome;

@@ -1,19 +1,19 @@
 package io.ashlar.iscsi.session;
 
 import io.ashlar.common.Shard;
-import io.ashlar.iscsi.SessionRules;
-import io.ashlar.iscsi.SessionRules.Rule;
 import io.ashlar.iscsi.login.LoginIdentity;
 import io.ashlar.iscsi.login.SessionParameters;
 import io.ashlar.iscsi.pdu.AsyncMessagePdu;
 import io.ashlar.iscsi.pdu.Bhs;
 import io.ashlar.iscsi.pdu.LoginStatus;
 import io.ashlar.iscsi.pdu.ScsiCommandPdu;
+import io.ashlar.iscsi.rules.SessionRules;
+import io.ashlar.iscsi.rules.SessionRules.Rule;
 import io.ashlar.iscsi.scsi.ScsiNexus;
 import io.ashlar.volume.Association;
 import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.AssociationId;
-import io.ashlar.volume.MemoryBudget;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.netty.util.collection.IntObjectHashMap;
 import java.util.ArrayList;
 import java.util.HashSet;

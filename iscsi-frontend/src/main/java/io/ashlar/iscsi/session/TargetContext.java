@@ -1,13 +1,13 @@
 package io.ashlar.iscsi.session;
 
-import io.ashlar.common.ChapSecrets;
-import io.ashlar.common.Nonces;
 import io.ashlar.common.WallClock;
-import io.ashlar.iscsi.SessionRules;
+import io.ashlar.common.crypt.ChapSecrets;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.iscsi.login.LoginLimits;
 import io.ashlar.iscsi.login.LoginMachine;
-import io.ashlar.volume.MemoryBudget;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.volume.VolumeService;
+import io.ashlar.volume.memory.MemoryBudget;
 import java.util.Optional;
 
 /**

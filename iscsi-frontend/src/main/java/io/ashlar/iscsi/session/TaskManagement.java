@@ -1,10 +1,10 @@
 package io.ashlar.iscsi.session;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.iscsi.SessionRules.Rule;
 import io.ashlar.iscsi.pdu.SerialNumber;
 import io.ashlar.iscsi.pdu.TaskManagementRequestPdu;
 import io.ashlar.iscsi.pdu.TaskManagementResponsePdu;
+import io.ashlar.iscsi.rules.SessionRules.Rule;
 import io.ashlar.volume.Reset;
 import java.util.Collection;
 import java.util.List;

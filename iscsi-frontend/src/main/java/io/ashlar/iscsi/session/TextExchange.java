@@ -1,7 +1,7 @@
 package io.ashlar.iscsi.session;
 
-import io.ashlar.common.Payload;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.iscsi.login.FullFeatureKeys;
 import io.ashlar.iscsi.login.TextKeys;
 import io.ashlar.iscsi.pdu.Bhs;

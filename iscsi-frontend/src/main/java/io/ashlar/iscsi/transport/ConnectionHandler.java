@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.transport;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.pdu.PduEncoder;
 import io.ashlar.iscsi.pdu.TargetPdu;
 import io.ashlar.iscsi.session.ConnectionMachine;

@@ -1,9 +1,9 @@
 package io.ashlar.iscsi.login;
 
-import io.ashlar.common.ChapSecrets;
-import io.ashlar.common.Nonces;
-import io.ashlar.common.Secret;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.crypt.ChapSecrets;
+import io.ashlar.common.crypt.Nonces;
+import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.common.reservation.ReservationCodec;
 import io.ashlar.iscsi.pdu.LoginRequestPdu;
 import io.ashlar.iscsi.pdu.LoginResponsePdu;

@@ -2,10 +2,10 @@ package io.ashlar.iscsi.pdu;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.DataArea;
-import io.ashlar.common.Payload;
 import io.ashlar.common.RandomSource;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.DataArea;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.WireFormatException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -176,13 +176,13 @@ final class PduPropertyTest {
                 .encode(out);
         out.setMedium(start + Bhs.DATA_SEGMENT_LENGTH, data.length);
         if (digests) {
-            out.writeIntLE(io.ashlar.common.Crc32c.of(out.nioBuffer(start, Bhs.BYTES)));
+            out.writeIntLE(io.ashlar.common.data.Crc32c.of(out.nioBuffer(start, Bhs.BYTES)));
         }
         int dataStart = out.writerIndex();
         out.writeBytes(data).writeZero(Bhs.padded(data.length) - data.length);
         if (digests && data.length > 0) {
             out.writeIntLE(
-                    io.ashlar.common.Crc32c.of(out.nioBuffer(dataStart, Bhs.padded(data.length))));
+                    io.ashlar.common.data.Crc32c.of(out.nioBuffer(dataStart, Bhs.padded(data.length))));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.ashlar.iscsi.scsi;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.AccessKind;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationTable;
@@ -14,7 +14,7 @@ import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
 import io.ashlar.volume.MoveResult;
-import io.ashlar.volume.VolumeTotals;
+import io.ashlar.volume.statistics.VolumeTotals;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HexFormat;

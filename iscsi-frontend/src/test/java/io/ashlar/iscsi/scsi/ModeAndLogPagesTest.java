@@ -7,7 +7,7 @@ import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.common.reservation.WriteProtection;
 import io.ashlar.iscsi.RamVolumeService;
-import io.ashlar.iscsi.SessionRules;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.volume.IoRequest;

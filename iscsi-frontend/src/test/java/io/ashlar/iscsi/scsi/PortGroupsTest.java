@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.iscsi.RamVolumeService;
-import io.ashlar.iscsi.SessionRules;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.volume.MoveResult.Code;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,7 @@ import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.common.reservation.ReservationType;
 import io.ashlar.iscsi.RamVolumeService;
-import io.ashlar.iscsi.SessionRules;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.iscsi.scsi.ReservationConflicts.Rule;
 import io.ashlar.iscsi.scsi.reservation.TransportIds;
 import io.ashlar.volume.IoError;

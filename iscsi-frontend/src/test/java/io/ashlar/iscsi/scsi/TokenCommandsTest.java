@@ -2,10 +2,10 @@ package io.ashlar.iscsi.scsi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.iscsi.RamVolumeService;
-import io.ashlar.iscsi.SessionRules;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.Lun;
 import io.ashlar.volume.ByteRange;

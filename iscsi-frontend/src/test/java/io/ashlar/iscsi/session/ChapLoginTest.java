@@ -2,8 +2,8 @@ package io.ashlar.iscsi.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.ChapSecrets;
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.ChapSecrets;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.iscsi.RamVolumeService;
 import io.ashlar.iscsi.login.TextKeys;
 import io.ashlar.iscsi.pdu.LoginResponsePdu;

@@ -3,7 +3,7 @@ package io.ashlar.iscsi.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.iscsi.IscsiLimits;
-import io.ashlar.iscsi.SessionRules;
+import io.ashlar.iscsi.rules.SessionRules;
 import org.junit.jupiter.api.Test;
 
 /** A session's window is wide while the node has memory, and never closes. */

@@ -2,9 +2,9 @@ package io.ashlar.iscsi.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
 import io.ashlar.common.RandomSource;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.pdu.R2tPdu;
 import io.ashlar.iscsi.pdu.RejectPdu;
 import io.ashlar.iscsi.pdu.ScsiResponsePdu;

@@ -1,11 +1,10 @@
 package io.ashlar.iscsi.session;
 
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Nonces;
-import io.ashlar.common.Payload;
 import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.RamVolumeService;
-import io.ashlar.iscsi.SessionRules;
 import io.ashlar.iscsi.login.LoginLimits;
 import io.ashlar.iscsi.login.TextKeys;
 import io.ashlar.iscsi.pdu.Bhs;
@@ -17,10 +16,11 @@ import io.ashlar.iscsi.pdu.NopOutPdu;
 import io.ashlar.iscsi.pdu.ScsiCommandPdu;
 import io.ashlar.iscsi.pdu.TargetPdu;
 import io.ashlar.iscsi.pdu.TaskManagementRequestPdu;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.iscsi.scsi.task.Lun;
 import io.ashlar.testsupport.ManualShard;
-import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.VolumeService;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;

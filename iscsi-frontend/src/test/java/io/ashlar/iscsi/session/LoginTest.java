@@ -3,7 +3,6 @@ package io.ashlar.iscsi.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.iscsi.RamVolumeService;
-import io.ashlar.iscsi.SessionRules;
 import io.ashlar.iscsi.login.TextKeys;
 import io.ashlar.iscsi.pdu.AsyncMessagePdu;
 import io.ashlar.iscsi.pdu.LoginResponsePdu;
@@ -14,6 +13,7 @@ import io.ashlar.iscsi.pdu.RejectPdu;
 import io.ashlar.iscsi.pdu.ScsiResponsePdu;
 import io.ashlar.iscsi.pdu.TextRequestPdu;
 import io.ashlar.iscsi.pdu.TextResponsePdu;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.iscsi.session.ConnectionMachine.Event;
 import io.ashlar.iscsi.session.Initiator.Answer;
 import io.ashlar.testsupport.ManualShard;

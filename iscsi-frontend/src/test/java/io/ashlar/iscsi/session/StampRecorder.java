@@ -1,9 +1,9 @@
 package io.ashlar.iscsi.session;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.NvmeKeys;
 import io.ashlar.common.reservation.AccessKind;
 import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.volume.Association;
@@ -21,7 +21,7 @@ import io.ashlar.volume.Reset;
 import io.ashlar.volume.SpaceEstimate;
 import io.ashlar.volume.VolumeInfo;
 import io.ashlar.volume.VolumeService;
-import io.ashlar.volume.VolumeTotals;
+import io.ashlar.volume.statistics.VolumeTotals;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -81,7 +81,7 @@ final class StampRecorder implements VolumeService {
     }
 
     @Override
-    public java.util.Optional<io.ashlar.common.ChapSecrets> chap(String host) {
+    public java.util.Optional<io.ashlar.common.crypt.ChapSecrets> chap(String host) {
         return below.chap(host);
     }
 

@@ -2,18 +2,18 @@ package io.ashlar.iscsi.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.Nonces;
 import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.iscsi.RamVolumeService;
-import io.ashlar.iscsi.SessionRules;
 import io.ashlar.iscsi.pdu.Bhs;
 import io.ashlar.iscsi.pdu.DataInPdu;
 import io.ashlar.iscsi.pdu.NopOutPdu;
 import io.ashlar.iscsi.pdu.R2tPdu;
 import io.ashlar.iscsi.pdu.RejectPdu;
 import io.ashlar.iscsi.pdu.ScsiResponsePdu;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.testsupport.ManualShard;
-import io.ashlar.volume.MemoryBudget;
+import io.ashlar.volume.memory.MemoryBudget;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import io.ashlar.iscsi.pdu.ScsiResponsePdu;
 import io.ashlar.iscsi.pdu.TaskManagementResponsePdu;
 import io.ashlar.iscsi.session.ConnectionMachine.Event;
 import io.ashlar.testsupport.ManualShard;
-import io.ashlar.volume.MemoryBudget;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.transport;
 
-import io.ashlar.common.Crc32c;
+import io.ashlar.common.data.Crc32c;
 import io.ashlar.iscsi.pdu.AsyncMessagePdu;
 import io.ashlar.iscsi.pdu.DataInPdu;
 import io.ashlar.iscsi.pdu.LoginResponsePdu;

@@ -1,13 +1,13 @@
 package io.ashlar.iscsi.transport;
 
 import io.ashlar.iscsi.RamVolumeService;
-import io.ashlar.iscsi.SessionRules;
 import io.ashlar.iscsi.login.LoginLimits;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.iscsi.session.SessionLimits;
 import io.ashlar.iscsi.session.SessionRegistry;
 import io.ashlar.iscsi.session.TargetContext;
 import io.ashlar.testsupport.Claim;
-import io.ashlar.volume.MemoryBudget;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.transport;
 
-import io.ashlar.common.Crc32c;
+import io.ashlar.common.data.Crc32c;
 import io.ashlar.testsupport.FuzzInput;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

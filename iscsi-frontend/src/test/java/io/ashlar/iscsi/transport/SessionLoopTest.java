@@ -2,10 +2,9 @@ package io.ashlar.iscsi.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.Nonces;
 import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.iscsi.RamVolumeService;
-import io.ashlar.iscsi.SessionRules;
 import io.ashlar.iscsi.login.LoginLimits;
 import io.ashlar.iscsi.login.TextKeys;
 import io.ashlar.iscsi.pdu.Bhs;
@@ -15,10 +14,11 @@ import io.ashlar.iscsi.pdu.LoginResponsePdu;
 import io.ashlar.iscsi.pdu.ScsiCommandPdu;
 import io.ashlar.iscsi.pdu.ScsiResponsePdu;
 import io.ashlar.iscsi.pdu.TargetPdu;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.iscsi.session.SessionLimits;
 import io.ashlar.iscsi.session.SessionRegistry;
 import io.ashlar.iscsi.session.TargetContext;
-import io.ashlar.volume.MemoryBudget;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.transport.TransportLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

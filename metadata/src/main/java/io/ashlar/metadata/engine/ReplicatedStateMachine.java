@@ -10,7 +10,7 @@ public interface ReplicatedStateMachine {
     /**
      * Called at the leader, by any thread, before an entry enters the log.
      *
-     * @throws io.ashlar.common.WireFormatException to keep it out
+     * @throws io.ashlar.common.data.WireFormatException to keep it out
      */
     void check(ByteBuffer entry);
 
@@ -28,7 +28,7 @@ public interface ReplicatedStateMachine {
     /**
      * Serializes the whole state.
      *
-     * @throws io.ashlar.common.WireFormatException if {@link #load} would not restore it. This does
+     * @throws io.ashlar.common.data.WireFormatException if {@link #load} would not restore it. This does
      *     not halt the node: the engine keeps its log, and tries again later
      */
     byte[] save();

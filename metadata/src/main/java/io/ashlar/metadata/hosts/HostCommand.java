@@ -1,7 +1,7 @@
 package io.ashlar.metadata.hosts;
 
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.metadata.model.Command;

@@ -1,6 +1,6 @@
 package io.ashlar.metadata.hosts;
 
-import io.ashlar.common.ChapSecrets;
+import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;

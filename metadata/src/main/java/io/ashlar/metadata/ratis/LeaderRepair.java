@@ -1,5 +1,6 @@
 package io.ashlar.metadata.ratis;
 
+import io.ashlar.metadata.ratis.server.Appenders;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.List;

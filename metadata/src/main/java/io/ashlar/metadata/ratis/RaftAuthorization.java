@@ -1,5 +1,6 @@
 package io.ashlar.metadata.ratis;
 
+import io.ashlar.metadata.ratis.server.GuardedServer;
 import io.ashlar.security.Membership;
 import io.ashlar.security.NodeIdentity;
 import java.util.Optional;

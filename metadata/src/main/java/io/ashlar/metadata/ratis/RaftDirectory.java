@@ -1,6 +1,6 @@
 package io.ashlar.metadata.ratis;
 
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.wire.IdentityCodec;

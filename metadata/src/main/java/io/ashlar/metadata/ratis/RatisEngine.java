@@ -7,6 +7,7 @@ import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.EngineStatus;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.ratis.server.StaleLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The consensus engine, built on Apache Ratis. The leader proposes entries locally; other nodes
  * forward them. A read barrier is a linearizable read of this very node: Ratis fetches the read
- * index from the leader, whom a majority confirms ({@link LeadershipCheck}), and waits until it is
+ * index from the leader, whom a majority confirms ({@code LeadershipCheck}), and waits until it is
  * applied here.
  *
  * <p>Requests and their results pass through {@link RatisCalls}, so the state machine and callbacks

@@ -2,6 +2,7 @@ package io.ashlar.metadata.ratis;
 
 import io.ashlar.common.Check;
 import io.ashlar.metadata.engine.EngineConfig;
+import io.ashlar.metadata.ratis.server.GuardedGrpc;
 import java.io.File;
 import java.time.Duration;
 import java.util.List;

@@ -4,6 +4,8 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
+import io.ashlar.metadata.ratis.server.Appenders;
+import io.ashlar.metadata.ratis.server.StaleLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -191,7 +193,7 @@ final class RatisRun implements AutoCloseable {
         return leaders;
     }
 
-    /** Completes when this node may read as the leader, if it is; see {@link LeadershipCheck}. */
+    /** Completes when this node may read as the leader, if it is; see {@code LeadershipCheck}. */
     CompletableFuture<Void> confirmLeadership() {
         return appenders.lead().confirm(division);
     }

@@ -1,7 +1,7 @@
 package io.ashlar.metadata.ratis;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;

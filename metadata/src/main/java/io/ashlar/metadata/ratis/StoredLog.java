@@ -1,6 +1,6 @@
 package io.ashlar.metadata.ratis;
 
-import io.ashlar.common.DurableFile;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.wire.IdentityCodec.Identity;

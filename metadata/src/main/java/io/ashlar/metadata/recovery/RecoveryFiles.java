@@ -1,6 +1,6 @@
 package io.ashlar.metadata.recovery;
 
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.wire.BackupCodec;
@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Backups and surveys as bytes. Decoding throws {@link io.ashlar.common.WireFormatException}. */
+/** Backups and surveys as bytes. Decoding throws {@link io.ashlar.common.data.WireFormatException}. */
 public final class RecoveryFiles {
     private RecoveryFiles() {}
 

@@ -1,6 +1,6 @@
 package io.ashlar.metadata.submission;
 
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.engine.ConsensusEngine;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.DeviceId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateBackup;

@@ -1,8 +1,7 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.Check;
-import io.ashlar.common.Wire;
-import io.ashlar.metadata.wire.frozen.CommandCodec;
+import io.ashlar.common.data.Wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -52,7 +51,7 @@ public final class EntryCodec {
     }
 
     /**
-     * @throws io.ashlar.common.WireFormatException for anything that {@link #write} did not write
+     * @throws io.ashlar.common.data.WireFormatException for anything that {@link #write} did not write
      */
     public static List<Envelope> read(ByteBuf in) {
         return FRAME.read(

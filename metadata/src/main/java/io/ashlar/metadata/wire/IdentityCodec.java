@@ -1,7 +1,7 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Wire;
+import io.ashlar.common.data.Wire;
 import io.ashlar.metadata.wire.frozen.Fields;
 import io.netty.buffer.ByteBuf;
 import java.util.UUID;
@@ -41,7 +41,7 @@ public final class IdentityCodec {
     }
 
     /**
-     * @throws io.ashlar.common.WireFormatException for anything that {@link #write} did not write
+     * @throws io.ashlar.common.data.WireFormatException for anything that {@link #write} did not write
      */
     public static Identity read(ByteBuf in) {
         return FRAME.read(

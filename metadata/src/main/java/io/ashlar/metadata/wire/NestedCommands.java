@@ -1,9 +1,8 @@
 package io.ashlar.metadata.wire;
 
 import com.google.protobuf.ByteString;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Command;
-import io.ashlar.metadata.wire.frozen.CommandCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -2,11 +2,11 @@ package io.ashlar.metadata.wire;
 
 import com.google.protobuf.ByteString;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.WireFormatException;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.backups.BackupBook;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupPolicy;

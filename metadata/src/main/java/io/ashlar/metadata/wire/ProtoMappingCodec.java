@@ -3,7 +3,7 @@ package io.ashlar.metadata.wire;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.hosts.MappingMode;

@@ -3,7 +3,7 @@ package io.ashlar.metadata.wire;
 import static io.ashlar.metadata.wire.ProtoVolumeCodec.uuid;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.mirrors.MirrorBook;
 import io.ashlar.metadata.mirrors.MirrorExtras;

@@ -7,7 +7,7 @@ import static io.ashlar.metadata.wire.ProtoMirrorCodec.toMessages;
 import static io.ashlar.metadata.wire.ProtoVolumeCodec.uuid;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.mirrors.MirrorChange;
 import io.ashlar.metadata.mirrors.MirrorCommand;
 import io.ashlar.metadata.model.Command;

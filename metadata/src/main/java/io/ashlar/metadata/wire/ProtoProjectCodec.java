@@ -2,7 +2,7 @@ package io.ashlar.metadata.wire;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.access.Administration;
 import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.model.QosLimits;

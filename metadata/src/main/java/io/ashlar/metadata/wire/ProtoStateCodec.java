@@ -1,7 +1,7 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.Striping;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.access.Administration;
 import io.ashlar.metadata.access.ApiToken;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The section of a snapshot with what {@link io.ashlar.metadata.wire.frozen.ControlStateCodec}'s
+ * The section of a snapshot with what {@link io.ashlar.metadata.wire.ControlStateCodec}'s
  * fixed layout cannot hold. That codec gives these fields their defaults, and {@link #read} fills
  * them in.
  */

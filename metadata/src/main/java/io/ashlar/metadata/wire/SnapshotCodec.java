@@ -1,12 +1,11 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.FormatVersion;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.wire.SessionImage.Session;
-import io.ashlar.metadata.wire.frozen.ControlStateCodec;
 import io.ashlar.metadata.wire.frozen.OutcomeCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

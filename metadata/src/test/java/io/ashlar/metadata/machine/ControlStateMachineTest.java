@@ -12,12 +12,12 @@ import static io.ashlar.metadata.model.Outcome.Reason.STALE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.SealedChap;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.metadata.cluster.NodeRecord;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ashlar.common.Build;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome.Reason;

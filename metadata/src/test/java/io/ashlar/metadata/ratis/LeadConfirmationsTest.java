@@ -2,6 +2,7 @@ package io.ashlar.metadata.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.metadata.ratis.server.LeadershipCheck;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

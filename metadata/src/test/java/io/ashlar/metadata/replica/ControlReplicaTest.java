@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.RandomSource;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.wire.EntryCodec;

@@ -1,11 +1,11 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRepository;

@@ -3,9 +3,9 @@ package io.ashlar.metadata.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.common.Crc32c;
 import io.ashlar.common.RandomSource;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.wire.SnapshotCodec.Snapshot;

@@ -1,19 +1,19 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.Build;
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
+import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.AdminRequest;
 import io.ashlar.metadata.access.ApiToken;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.HostRecord;

@@ -5,9 +5,9 @@ import static io.ashlar.metadata.machine.Tenants.snapshot;
 import static io.ashlar.metadata.machine.Tenants.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.CopyPointKey;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationVerdict;

@@ -4,7 +4,7 @@ import io.ashlar.chunkstore.QueuePolicy;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.SavedText;
+import io.ashlar.common.files.SavedText;
 import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.node.exit.OperatorException;

@@ -8,7 +8,7 @@ import io.ashlar.common.PgId;
 import io.ashlar.node.devices.BalancePlan.Disk;
 import io.ashlar.node.devices.BalancePlan.Move;
 import io.ashlar.replication.MoveOutcome;
-import io.ashlar.replication.ReplicationNode;
+import io.ashlar.replication.service.ReplicationNode;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.ashlar.node.devices;
 
 import io.ashlar.chunkstore.DeviceException;
-import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.Reason;
 import io.ashlar.node.configuration.Directories;

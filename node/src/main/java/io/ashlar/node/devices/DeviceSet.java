@@ -4,7 +4,7 @@ import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.DiskParts;
-import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;

@@ -1,6 +1,6 @@
 package io.ashlar.node.identity;
 
-import io.ashlar.common.Crc32c;
+import io.ashlar.common.data.Crc32c;
 import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

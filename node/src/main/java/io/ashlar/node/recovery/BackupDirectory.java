@@ -1,9 +1,9 @@
 package io.ashlar.node.recovery;
 
-import io.ashlar.chunkstore.RocksChunkDevice;
-import io.ashlar.common.DurableFile;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.Reason;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.node.configuration.NodeConfiguration;

@@ -18,7 +18,7 @@ import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
-import io.ashlar.replication.StoredReplicas;
+import io.ashlar.replication.service.StoredReplicas;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.ashlar.node.recovery;
 
-import io.ashlar.common.DurableFile;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Reason;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataClient;

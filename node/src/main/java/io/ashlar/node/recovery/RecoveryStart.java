@@ -3,7 +3,7 @@ package io.ashlar.node.recovery;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Reason;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.RecoveryFiles;

@@ -1,7 +1,7 @@
 package io.ashlar.node.recovery;
 
 import io.ashlar.chunkstore.DeviceException;
-import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Reason;

@@ -13,7 +13,7 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.GroupStatus;
-import io.ashlar.replication.ReplicationNode;
+import io.ashlar.replication.service.ReplicationNode;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;

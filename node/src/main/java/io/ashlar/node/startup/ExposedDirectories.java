@@ -1,6 +1,6 @@
 package io.ashlar.node.startup;
 
-import io.ashlar.common.PrivateDirectory;
+import io.ashlar.common.files.PrivateDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ashlar.node.startup;
 
-import io.ashlar.common.DataMemory;
+import io.ashlar.common.data.DataMemory;
 import io.ashlar.iscsi.IscsiLimits;
 import io.ashlar.volume.VolumeSettings;
 import io.netty.util.internal.PlatformDependent;

@@ -1,7 +1,7 @@
 package io.ashlar.node.startup;
 
 import io.ashlar.chunkstore.DeviceException;
-import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Reason;
 import io.ashlar.node.configuration.ConfigurationFile;

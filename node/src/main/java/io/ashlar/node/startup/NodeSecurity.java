@@ -1,8 +1,8 @@
 package io.ashlar.node.startup;
 
 import io.ashlar.api.Schemas.Condition;
-import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.control.checks.LocalChecks;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.tasks.Task;

@@ -1,8 +1,8 @@
 package io.ashlar.node.startup;
 
 import io.ashlar.chunkstore.DeviceException;
-import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.node.configuration.ConfigurationFile;

@@ -2,7 +2,7 @@ package io.ashlar.node.recovery;
 
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
-import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;

@@ -2,9 +2,9 @@ package io.ashlar.nvme.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.common.Nonces;
-import io.ashlar.common.NvmeKey;
-import io.ashlar.common.NvmeKeys;
+import io.ashlar.common.crypt.Nonces;
+import io.ashlar.common.crypt.NvmeKey;
+import io.ashlar.common.crypt.NvmeKeys;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

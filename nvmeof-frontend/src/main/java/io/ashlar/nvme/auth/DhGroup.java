@@ -1,6 +1,6 @@
 package io.ashlar.nvme.auth;
 
-import io.ashlar.common.Nonces;
+import io.ashlar.common.crypt.Nonces;
 import java.math.BigInteger;
 import org.bouncycastle.tls.crypto.DHGroup;
 import org.bouncycastle.tls.crypto.DHStandardGroups;

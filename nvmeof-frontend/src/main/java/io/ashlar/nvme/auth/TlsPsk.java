@@ -2,8 +2,8 @@ package io.ashlar.nvme.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ashlar.common.NvmeKey;
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.NvmeKey;
+import io.ashlar.common.crypt.Secret;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,6 +1,6 @@
 package io.ashlar.nvme.command;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import org.jspecify.annotations.Nullable;
 
 /** The supported features, base specification section 5.27.1. */

@@ -1,6 +1,6 @@
 package io.ashlar.nvme.command;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 
 /** Firmware Slot Information log page, base specification section 5.16.1.4: one slot, in use. */
 public final class FirmwareLog {

@@ -1,6 +1,6 @@
 package io.ashlar.nvme.command;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 
 /**
  * Identify Controller data structure, base specification section 5.17.2.1 (CNS 01h).

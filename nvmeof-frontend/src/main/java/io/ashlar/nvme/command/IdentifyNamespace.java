@@ -1,6 +1,6 @@
 package io.ashlar.nvme.command;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 

@@ -1,6 +1,6 @@
 package io.ashlar.nvme.command;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 
 /**
  * Identify Controller data structure of the NVM command set (CNS 06h). Its limits of Dataset

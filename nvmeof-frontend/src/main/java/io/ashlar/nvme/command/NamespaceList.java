@@ -1,6 +1,6 @@
 package io.ashlar.nvme.command;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import java.util.List;
 
 /** Lists of NSIDs in rising order, up to 1024 and ending with zeros. */

@@ -1,6 +1,6 @@
 package io.ashlar.nvme.command;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 
 /** Supported Log Pages log page, base specification section 5.16.1.1. */
 public final class SupportedLogPages {

@@ -1,6 +1,6 @@
 package io.ashlar.nvme.controller;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.auth.DhChapTransaction;
 import io.ashlar.nvme.command.ConnectRequest;
 import io.ashlar.nvme.command.Opcodes;

@@ -1,14 +1,14 @@
 package io.ashlar.nvme.controller;
 
-import io.ashlar.common.ArrivalSums;
-import io.ashlar.common.DataArea;
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.ArrivalSums;
+import io.ashlar.common.data.DataArea;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.command.Status;
 import io.ashlar.nvme.command.SubmissionEntry;
-import io.ashlar.volume.ConnectionCredit;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
+import io.ashlar.volume.memory.ConnectionCredit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;

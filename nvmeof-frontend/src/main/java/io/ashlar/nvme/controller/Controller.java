@@ -1,7 +1,7 @@
 package io.ashlar.nvme.controller;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.command.ConnectRequest;
 import io.ashlar.nvme.command.DiscoveryLog;
 import io.ashlar.nvme.command.IdentifyController;

@@ -1,8 +1,8 @@
 package io.ashlar.nvme.controller;
 
 import io.ashlar.common.Shard;
-import io.ashlar.volume.ConnectionCredit;
-import io.ashlar.volume.MemoryBudget;
+import io.ashlar.volume.memory.ConnectionCredit;
+import io.ashlar.volume.memory.MemoryBudget;
 
 /**
  * A queue's {@link ConnectionCredit}, with backpressure for in-capsule data. Owned by the

@@ -1,6 +1,6 @@
 package io.ashlar.nvme.controller;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.command.Feature;
 import io.ashlar.nvme.command.HealthLog;
 import io.ashlar.nvme.command.IdentifyController;

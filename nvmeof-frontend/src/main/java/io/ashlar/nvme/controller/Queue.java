@@ -1,7 +1,7 @@
 package io.ashlar.nvme.controller;
 
-import io.ashlar.common.ArrivalSums;
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.ArrivalSums;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.command.CompletionEntry;
 import io.ashlar.nvme.command.Status;
 import io.ashlar.nvme.command.SubmissionEntry;

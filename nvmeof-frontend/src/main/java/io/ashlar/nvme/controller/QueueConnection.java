@@ -1,10 +1,10 @@
 package io.ashlar.nvme.controller;
 
 import io.ashlar.common.Check;
-import io.ashlar.common.DataArea;
-import io.ashlar.common.NvmeKeys;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
+import io.ashlar.common.crypt.NvmeKeys;
+import io.ashlar.common.data.DataArea;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.nvme.auth.TlsPsk;
 import io.ashlar.nvme.command.CompletionEntry;

@@ -1,6 +1,6 @@
 package io.ashlar.nvme.controller;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationTable;

@@ -1,7 +1,7 @@
 package io.ashlar.nvme.controller;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Notice;
 import io.ashlar.nvme.command.ReservationLog;
 import io.ashlar.volume.IoRequest;

@@ -1,10 +1,10 @@
 package io.ashlar.nvme.controller;
 
-import io.ashlar.common.Nonces;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.nvme.auth.TlsPsk;
 import io.ashlar.nvme.command.TransportType;
-import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.VolumeService;
+import io.ashlar.volume.memory.MemoryBudget;
 import java.util.List;
 
 /**

@@ -1,10 +1,10 @@
 package io.ashlar.nvme.controller;
 
-import io.ashlar.common.ArrivalSums;
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.ArrivalSums;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.command.CompletionEntry;
 import io.ashlar.nvme.command.SubmissionEntry;
-import io.ashlar.volume.HostOutput;
+import io.ashlar.volume.memory.HostOutput;
 import org.jspecify.annotations.Nullable;
 
 /** What a queue needs from its connection. Called on the connection's shard. */

@@ -1,7 +1,7 @@
 package io.ashlar.nvme.pdu;
 
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.DataArea;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.DataArea;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 

@@ -1,7 +1,7 @@
 package io.ashlar.nvme.pdu;
 
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.Payload;
 import io.netty.buffer.ByteBuf;
 
 /** Encodes PDUs with the negotiated digests and data alignment. */

@@ -1,9 +1,9 @@
 package io.ashlar.nvme.rdma;
 
-import io.ashlar.common.ArrivalSums;
-import io.ashlar.common.DataArea;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
+import io.ashlar.common.data.ArrivalSums;
+import io.ashlar.common.data.DataArea;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.command.CompletionEntry;
 import io.ashlar.nvme.command.ConnectRequest;
 import io.ashlar.nvme.command.Status;
@@ -11,7 +11,7 @@ import io.ashlar.nvme.command.SubmissionEntry;
 import io.ashlar.nvme.controller.QueueConnection;
 import io.ashlar.nvme.controller.TargetContext;
 import io.ashlar.nvme.controller.Transport;
-import io.ashlar.volume.HostOutput;
+import io.ashlar.volume.memory.HostOutput;
 import io.ashlar.volume.transport.UnsentOutput;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

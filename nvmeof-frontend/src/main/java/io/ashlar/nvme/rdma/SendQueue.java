@@ -1,6 +1,6 @@
 package io.ashlar.nvme.rdma;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.command.CompletionEntry;
 import io.ashlar.nvme.command.SubmissionEntry;
 import io.netty.buffer.ByteBuf;

@@ -1,8 +1,8 @@
 package io.ashlar.nvme.tcp;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.pdu.ControllerPdu;
-import io.ashlar.volume.HostOutput;
+import io.ashlar.volume.memory.HostOutput;
 
 /** Output of a connection's state machine; the transport executes the calls in order. */
 public interface Effects extends HostOutput {

@@ -1,9 +1,9 @@
 package io.ashlar.nvme.tcp;
 
-import io.ashlar.common.ArrivalSums;
-import io.ashlar.common.DataArea;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
+import io.ashlar.common.data.ArrivalSums;
+import io.ashlar.common.data.DataArea;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.auth.TlsPsk;
 import io.ashlar.nvme.command.CompletionEntry;
 import io.ashlar.nvme.command.SubmissionEntry;
@@ -23,7 +23,7 @@ import io.ashlar.nvme.pdu.IcReqPdu;
 import io.ashlar.nvme.pdu.IcRespPdu;
 import io.ashlar.nvme.pdu.PduDecoder;
 import io.ashlar.nvme.pdu.R2tPdu;
-import io.ashlar.volume.HostOutput;
+import io.ashlar.volume.memory.HostOutput;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.collection.IntObjectHashMap;
 import java.util.Objects;

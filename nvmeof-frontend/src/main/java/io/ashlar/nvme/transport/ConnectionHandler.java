@@ -1,6 +1,6 @@
 package io.ashlar.nvme.transport;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.auth.TlsSession;
 import io.ashlar.nvme.controller.TargetContext;
 import io.ashlar.nvme.pdu.ControllerPdu;

@@ -2,7 +2,7 @@ package io.ashlar.nvme.pdu;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.nvme.command.CompletionEntry;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

@@ -2,10 +2,10 @@ package io.ashlar.nvme.pdu;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.DataArea;
-import io.ashlar.common.Payload;
 import io.ashlar.common.RandomSource;
+import io.ashlar.common.data.Crc32c;
+import io.ashlar.common.data.DataArea;
+import io.ashlar.common.data.Payload;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;

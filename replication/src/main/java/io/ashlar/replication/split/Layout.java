@@ -1,9 +1,9 @@
 package io.ashlar.replication.split;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Striping;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.WireFormatException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

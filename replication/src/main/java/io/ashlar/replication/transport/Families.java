@@ -2,7 +2,7 @@ package io.ashlar.replication.transport;
 
 import io.ashlar.common.Check;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.MessageFamily;
 import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;

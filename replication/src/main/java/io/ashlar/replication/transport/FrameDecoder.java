@@ -1,7 +1,9 @@
 package io.ashlar.replication.transport;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
+import io.ashlar.replication.transport.frames.FrameReader;
+import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;

@@ -1,9 +1,14 @@
 package io.ashlar.replication.transport;
 
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.PeerTransport.Lane;
+import io.ashlar.replication.transport.frames.Hello;
+import io.ashlar.replication.transport.frames.HelloAck;
+import io.ashlar.replication.transport.frames.HelloRefused;
+import io.ashlar.replication.transport.frames.LinkSignal;
+import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.Objects;

@@ -1,8 +1,10 @@
 package io.ashlar.replication.transport;
 
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.PeerTransport;
-import io.ashlar.replication.transport.LinkSignal.Kind;
+import io.ashlar.replication.transport.frames.FrameReader;
+import io.ashlar.replication.transport.frames.LinkSignal;
+import io.ashlar.replication.transport.frames.LinkSignal.Kind;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 

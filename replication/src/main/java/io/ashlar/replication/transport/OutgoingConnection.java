@@ -1,8 +1,13 @@
 package io.ashlar.replication.transport;
 
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.PeerTransport.Lane;
+import io.ashlar.replication.transport.frames.Hello;
+import io.ashlar.replication.transport.frames.HelloAck;
+import io.ashlar.replication.transport.frames.HelloRefused;
+import io.ashlar.replication.transport.frames.LinkSignal;
+import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Optional;

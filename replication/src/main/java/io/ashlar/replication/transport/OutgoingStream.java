@@ -3,6 +3,8 @@ package io.ashlar.replication.transport;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
+import io.ashlar.replication.transport.frames.Hello;
+import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;

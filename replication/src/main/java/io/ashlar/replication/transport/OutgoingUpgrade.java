@@ -1,6 +1,7 @@
 package io.ashlar.replication.transport;
 
-import io.ashlar.replication.transport.LinkSignal.Kind;
+import io.ashlar.replication.transport.frames.LinkSignal;
+import io.ashlar.replication.transport.frames.LinkSignal.Kind;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Objects;

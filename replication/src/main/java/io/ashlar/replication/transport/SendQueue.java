@@ -1,6 +1,7 @@
 package io.ashlar.replication.transport;
 
 import io.ashlar.common.Clock;
+import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;

@@ -1,5 +1,6 @@
 package io.ashlar.replication.transport;
 
+import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.net.SocketAddress;

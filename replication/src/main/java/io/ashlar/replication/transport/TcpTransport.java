@@ -7,6 +7,7 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.replication.MessageFamily;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PeerTransport;
+import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.net.InetSocketAddress;

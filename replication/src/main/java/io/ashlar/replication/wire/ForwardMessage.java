@@ -4,7 +4,7 @@ import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.Wire;
+import io.ashlar.common.data.Wire;
 import io.ashlar.replication.PgRequest;
 import io.netty.buffer.ByteBuf;
 

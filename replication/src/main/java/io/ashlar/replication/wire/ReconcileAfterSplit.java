@@ -2,7 +2,7 @@ package io.ashlar.replication.wire;
 
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.PgId;
-import io.ashlar.common.Wire;
+import io.ashlar.common.data.Wire;
 import io.netty.buffer.ByteBuf;
 
 /**

@@ -1,16 +1,16 @@
 package io.ashlar.replication.wire;
 
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.CompareMark;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.CompareMark;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;

@@ -3,8 +3,9 @@ package io.ashlar.replication.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.RandomSource;
-import io.ashlar.common.Wire;
+import io.ashlar.common.data.Wire;
 import io.ashlar.replication.PeerTransport;
+import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.transport.TestCluster.Peer;
+import io.ashlar.replication.transport.frames.PeerFrame;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -4,8 +4,8 @@ import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
 
 /** A numbered message with some bytes behind its number. */
-record Note(long number, byte[] bytes) implements PeerMessage {
-    static final int TYPE = 100;
+public record Note(long number, byte[] bytes) implements PeerMessage {
+    public static final int TYPE = 100;
 
     Note(long number) {
         this(number, new byte[0]);

@@ -1,7 +1,7 @@
 package io.ashlar.replication.transport;
 
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.Wire;
+import io.ashlar.common.data.Wire;
 import io.ashlar.replication.MessageFamily;
 import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;

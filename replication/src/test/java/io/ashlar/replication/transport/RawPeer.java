@@ -3,6 +3,8 @@ package io.ashlar.replication.transport;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.replication.PeerTransport.Lane;
+import io.ashlar.replication.transport.frames.Hello;
+import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

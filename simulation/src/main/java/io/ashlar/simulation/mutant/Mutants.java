@@ -1,15 +1,16 @@
 package io.ashlar.simulation.mutant;
 
-import io.ashlar.iscsi.SessionRules;
+import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.metadata.healing.HealingRules;
 import io.ashlar.replication.PgRules;
+import io.ashlar.simulation.Mutant;
 import io.ashlar.simulation.Options;
 import io.ashlar.simulation.Program;
 import io.ashlar.simulation.Scenario;
 import io.ashlar.simulation.world.ControlFlaw;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimNetwork;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.volume.rules.FenceRules;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

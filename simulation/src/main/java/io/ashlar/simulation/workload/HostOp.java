@@ -1,7 +1,8 @@
 package io.ashlar.simulation.workload;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.simulation.check.Operation;
+import io.ashlar.simulation.initiator.HostPath;
 import io.ashlar.volume.IoRequest;
 import java.nio.ByteBuffer;
 import java.util.List;

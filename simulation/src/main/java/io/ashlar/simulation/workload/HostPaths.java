@@ -2,6 +2,10 @@ package io.ashlar.simulation.workload;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.simulation.initiator.DirectPath;
+import io.ashlar.simulation.initiator.HostPath;
+import io.ashlar.simulation.initiator.HostStyle;
+import io.ashlar.simulation.initiator.IscsiPath;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;

@@ -1,8 +1,8 @@
 package io.ashlar.simulation.workload;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.simulation.world.SimNetwork;

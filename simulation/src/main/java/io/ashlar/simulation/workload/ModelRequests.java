@@ -5,9 +5,9 @@ import static io.ashlar.simulation.workload.ModelVolume.REGIONS;
 
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.volumes.Durability;

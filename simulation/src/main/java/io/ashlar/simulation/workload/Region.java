@@ -1,8 +1,8 @@
 package io.ashlar.simulation.workload;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.simulation.check.Violation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,9 +1,12 @@
 package io.ashlar.simulation.workload;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Nexus;
+import io.ashlar.simulation.initiator.DirectPath;
+import io.ashlar.simulation.initiator.HostPath;
+import io.ashlar.simulation.initiator.HostStyle;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;

@@ -1,8 +1,8 @@
 package io.ashlar.simulation.workload;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.backups.ExternalBase;
 import io.ashlar.replication.ExternalImages;
 import io.ashlar.simulation.world.SimProcess;

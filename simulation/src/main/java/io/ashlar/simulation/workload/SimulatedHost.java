@@ -1,11 +1,13 @@
 package io.ashlar.simulation.workload;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.session.TargetContext;
 import io.ashlar.simulation.check.Operation;
 import io.ashlar.simulation.check.Violation;
+import io.ashlar.simulation.initiator.HostPath;
+import io.ashlar.simulation.initiator.HostStyle;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;

@@ -2,11 +2,11 @@ package io.ashlar.simulation.workload;
 
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.Check;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;

@@ -1,8 +1,8 @@
 package io.ashlar.simulation.world;
 
-import io.ashlar.common.Secret;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.common.crypt.VolumeKey;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package io.ashlar.simulation.world;
 
 import io.ashlar.common.Check;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.replication.MessageFamily;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PeerTransport;

@@ -3,8 +3,8 @@ package io.ashlar.systemtests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.common.NvmeKey;
-import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.NvmeKey;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.systemtests.iscsi.IscsiSession;
 import io.ashlar.systemtests.iscsi.LoginRefused;
 import io.ashlar.systemtests.iscsi.ScsiCommand;

@@ -12,7 +12,7 @@ import io.ashlar.csi.v1.Volume;
 import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.ashlar.systemtests.cluster.Waiting;
-import io.ashlar.systemtests.kernel.GuestWithFiles;
+import io.ashlar.systemtests.guest.GuestWithFiles;
 import io.grpc.Status.Code;
 import java.time.Duration;
 import java.util.HashMap;

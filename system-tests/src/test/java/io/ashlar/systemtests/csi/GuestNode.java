@@ -2,8 +2,8 @@ package io.ashlar.systemtests.csi;
 
 import io.ashlar.csi.v1.NodeGrpc;
 import io.ashlar.systemtests.cluster.Program;
-import io.ashlar.systemtests.kernel.GuestImage;
-import io.ashlar.systemtests.kernel.GuestWithFiles;
+import io.ashlar.systemtests.guest.GuestImage;
+import io.ashlar.systemtests.guest.GuestWithFiles;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.ashlar.systemtests.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.NodeApi;
-import io.ashlar.systemtests.kernel.AuthenticatingHost;
+import io.ashlar.systemtests.guest.AuthenticatingHost;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -68,16 +68,16 @@ final class NewerFormats {
     private static final Source COMMAND =
             new Source(
                     "metadata",
-                    "command/Command",
+                    "hosts/HostCommand",
                     new Edit(
-                            "record CreateHostGroup(String group) implements Command {",
+                            "record CreateHostGroup(String group) implements HostCommand {",
                             "@ public int formatVersion() { return %s ? %s.number() : 1; }"
                                     .formatted(IS_NEW_GROUP, NEXT)));
 
     private static final Source COMMAND_CODEC =
             new Source(
                     "metadata",
-                    "wire/frozen/CommandCodec",
+                    "wire/CommandCodec",
                     new Edit(
                             "writeByte(CREATE_HOST_GROUP)",
                             "writeByte(%s ? 250 : CREATE_HOST_GROUP)".formatted(IS_NEW_GROUP)),
@@ -99,7 +99,7 @@ final class NewerFormats {
     private static final Source MESSAGE =
             new Source(
                     "replication",
-                    "ReplicationNode",
+                    "service/ReplicationNode",
                     new Edit(
                             "send(Lane.LIVENESS, node, heartbeat)",
                             "send(Lane.LIVENESS, node, environment.metadata().state().versions().formats() == %s ? new NextHeartbeat(heartbeat) : heartbeat)"

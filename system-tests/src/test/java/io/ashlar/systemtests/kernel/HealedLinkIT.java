@@ -4,6 +4,7 @@ import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Goal;
 import io.ashlar.systemtests.cluster.NodeApi;
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.guest.Fabric;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.guest.Fabric;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;

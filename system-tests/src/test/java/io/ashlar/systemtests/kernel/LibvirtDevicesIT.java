@@ -3,6 +3,9 @@ package io.ashlar.systemtests.kernel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.guest.GuestImage;
+import io.ashlar.systemtests.guest.KernelLab;
+import io.ashlar.systemtests.guest.NvmeHost;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

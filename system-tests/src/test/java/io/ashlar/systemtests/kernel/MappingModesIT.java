@@ -3,6 +3,9 @@ package io.ashlar.systemtests.kernel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.NodeApi;
+import io.ashlar.systemtests.guest.Initiators;
+import io.ashlar.systemtests.guest.KernelLab;
+import io.ashlar.systemtests.guest.WithLab;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

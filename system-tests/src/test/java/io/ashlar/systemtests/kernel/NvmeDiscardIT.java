@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.guest.KernelLab;
+import io.ashlar.systemtests.guest.NvmeHost;
+import io.ashlar.systemtests.guest.WithLab;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;

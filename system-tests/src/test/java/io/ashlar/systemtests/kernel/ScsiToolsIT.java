@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.guest.GoldenFiles;
+import io.ashlar.systemtests.guest.Initiators;
+import io.ashlar.systemtests.guest.KernelLab;
+import io.ashlar.systemtests.guest.WithLab;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.guest.Initiators;
+import io.ashlar.systemtests.guest.KernelLab;
+import io.ashlar.systemtests.guest.WithLab;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

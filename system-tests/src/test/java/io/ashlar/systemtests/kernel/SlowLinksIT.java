@@ -3,6 +3,7 @@ package io.ashlar.systemtests.kernel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.guest.Fabric;
 import io.ashlar.systemtests.overload.BulkLoad;
 import io.ashlar.systemtests.overload.NodeWatch;
 import java.nio.file.Path;

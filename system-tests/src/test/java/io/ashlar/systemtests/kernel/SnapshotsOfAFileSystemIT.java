@@ -3,6 +3,10 @@ package io.ashlar.systemtests.kernel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.guest.BusyFiles;
+import io.ashlar.systemtests.guest.Initiators;
+import io.ashlar.systemtests.guest.KernelLab;
+import io.ashlar.systemtests.guest.WithLab;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,10 @@ package io.ashlar.systemtests.kernel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.guest.Guest;
+import io.ashlar.systemtests.guest.GuestImage;
+import io.ashlar.systemtests.guest.KernelLab;
+import io.ashlar.systemtests.guest.Machine;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;

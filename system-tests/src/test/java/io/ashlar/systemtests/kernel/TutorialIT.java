@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.guest.Guest;
+import io.ashlar.systemtests.guest.GuestImage;
+import io.ashlar.systemtests.guest.KernelLab;
+import io.ashlar.systemtests.guest.Machine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,13 +1,22 @@
 package io.ashlar.systemtests.kernel;
 
-import static io.ashlar.systemtests.kernel.TwoFabricCluster.NODES;
-import static io.ashlar.systemtests.kernel.TwoFabricCluster.SECOND_IPV4;
-import static io.ashlar.systemtests.kernel.TwoFabricCluster.hostAddresses;
-import static io.ashlar.systemtests.kernel.TwoFabricCluster.ipv4;
-import static io.ashlar.systemtests.kernel.TwoFabricCluster.ipv6;
+import static io.ashlar.systemtests.guest.TwoFabricCluster.NODES;
+import static io.ashlar.systemtests.guest.TwoFabricCluster.SECOND_IPV4;
+import static io.ashlar.systemtests.guest.TwoFabricCluster.hostAddresses;
+import static io.ashlar.systemtests.guest.TwoFabricCluster.ipv4;
+import static io.ashlar.systemtests.guest.TwoFabricCluster.ipv6;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.guest.Fabric;
+import io.ashlar.systemtests.guest.Guest;
+import io.ashlar.systemtests.guest.GuestImage;
+import io.ashlar.systemtests.guest.KernelLab;
+import io.ashlar.systemtests.guest.LinuxHost;
+import io.ashlar.systemtests.guest.Machine;
+import io.ashlar.systemtests.guest.Multipath;
+import io.ashlar.systemtests.guest.NvmeHost;
+import io.ashlar.systemtests.guest.TwoFabricCluster;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

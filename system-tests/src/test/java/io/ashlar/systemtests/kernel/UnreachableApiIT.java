@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.NodeApi;
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.guest.Fabric;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.SecureCluster;
 import io.ashlar.systemtests.cluster.Waiting;
-import io.ashlar.systemtests.kernel.GuestWithFiles;
+import io.ashlar.systemtests.guest.GuestWithFiles;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;

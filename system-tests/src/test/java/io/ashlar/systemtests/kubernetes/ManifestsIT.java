@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
-import io.ashlar.systemtests.kernel.GuestWithFiles;
+import io.ashlar.systemtests.guest.GuestWithFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.ashlar.systemtests.kubernetes;
 
-import io.ashlar.systemtests.kernel.GuestImage;
-import io.ashlar.systemtests.kernel.GuestWithFiles;
+import io.ashlar.systemtests.guest.GuestImage;
+import io.ashlar.systemtests.guest.GuestWithFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.ashlar.systemtests.libvirt;
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
-import io.ashlar.systemtests.kernel.GuestImage;
+import io.ashlar.systemtests.guest.GuestImage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

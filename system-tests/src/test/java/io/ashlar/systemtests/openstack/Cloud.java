@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.SecureCluster;
 import io.ashlar.systemtests.cluster.Waiting;
-import io.ashlar.systemtests.kernel.GuestWithFiles;
+import io.ashlar.systemtests.guest.GuestWithFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

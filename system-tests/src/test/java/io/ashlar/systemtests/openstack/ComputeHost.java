@@ -2,7 +2,7 @@ package io.ashlar.systemtests.openstack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.systemtests.kernel.GuestWithFiles;
+import io.ashlar.systemtests.guest.GuestWithFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,15 +1,16 @@
 package io.ashlar.volume.ingress;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.rules.FenceRules.Rule;
+import io.ashlar.volume.rules.Visibility;
 import io.ashlar.volume.wire.Action;
 import io.ashlar.volume.wire.Stamp;
 import io.ashlar.volume.wire.ToIngress;

@@ -1,8 +1,8 @@
 package io.ashlar.volume.ingress;
 
-import io.ashlar.common.CompareMark;
-import io.ashlar.common.Payload;
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.data.CompareMark;
+import io.ashlar.common.data.Payload;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;

@@ -1,16 +1,17 @@
 package io.ashlar.volume.ingress;
 
-import io.ashlar.common.Payload;
-import io.ashlar.common.PieceSums;
 import io.ashlar.common.Shard;
 import io.ashlar.common.StageTimes.Span;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.PieceSums;
 import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.HostConnection;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.ingress.order.ReceiveMarks;
+import io.ashlar.volume.rules.FenceRules.Rule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,11 +1,11 @@
 package io.ashlar.volume.ingress;
 
-import io.ashlar.common.Nonces;
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.common.crypt.KeyId;
+import io.ashlar.common.crypt.Nonces;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.snapshots.SnapshotCommand;

@@ -2,9 +2,9 @@ package io.ashlar.volume.ingress;
 
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LogMarkers;
-import io.ashlar.common.Payload;
-import io.ashlar.common.PieceSums;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.PieceSums;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;

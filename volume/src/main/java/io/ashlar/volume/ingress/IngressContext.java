@@ -4,9 +4,10 @@ import io.ashlar.common.Clock;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.volume.LoopShare;
-import io.ashlar.volume.VolumeCounters;
 import io.ashlar.volume.VolumeSettings;
-import io.ashlar.volume.owner.FenceRules;
+import io.ashlar.volume.ingress.order.TicketBook;
+import io.ashlar.volume.rules.FenceRules;
+import io.ashlar.volume.statistics.VolumeCounters;
 import io.ashlar.volume.wire.Post;
 
 /**

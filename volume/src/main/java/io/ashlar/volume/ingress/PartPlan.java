@@ -1,7 +1,7 @@
 package io.ashlar.volume.ingress;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.wire.Action;
 import java.util.Arrays;
@@ -103,13 +103,7 @@ final class PartPlan {
         return sums;
     }
 
-    /**
-     * Returns the size of the aligned units that no part crosses. A part is one log entry or one
-     * store read, and so is atomic.
-     */
-    static int atomicBytes(int chunkBytes) {
-        return Math.min(chunkBytes, Sizes.PAYLOAD_BYTES_MAX);
-    }
+
 
     boolean hasNext() {
         return switch (request) {

@@ -1,12 +1,13 @@
 package io.ashlar.volume.ingress;
 
 import io.ashlar.common.LogMarkers;
-import io.ashlar.common.Payload;
-import io.ashlar.common.PieceSums;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.PieceSums;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
+import io.ashlar.volume.ingress.order.WriteRange;
 import io.ashlar.volume.wire.Action;
 import io.ashlar.volume.wire.ToIngress;
 import java.util.Arrays;

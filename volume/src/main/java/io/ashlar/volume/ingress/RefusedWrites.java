@@ -1,5 +1,6 @@
 package io.ashlar.volume.ingress;
 
+import io.ashlar.volume.ingress.order.WriteRange;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;

@@ -1,7 +1,9 @@
 package io.ashlar.volume.ingress;
 
-import io.ashlar.volume.VolumeCounters.Refusal;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.ingress.order.RecentWrites;
+import io.ashlar.volume.ingress.order.WriteRange;
+import io.ashlar.volume.rules.FenceRules.Rule;
+import io.ashlar.volume.statistics.VolumeCounters.Refusal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

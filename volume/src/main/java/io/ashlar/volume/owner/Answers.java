@@ -4,9 +4,10 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.StageTimes;
 import io.ashlar.common.StageTimes.Span;
 import io.ashlar.volume.IoError;
-import io.ashlar.volume.IoKind;
-import io.ashlar.volume.IoStatistics;
-import io.ashlar.volume.VolumeCounters.Refusal;
+import io.ashlar.volume.owner.parts.OwnedPart;
+import io.ashlar.volume.statistics.IoKind;
+import io.ashlar.volume.statistics.IoStatistics;
+import io.ashlar.volume.statistics.VolumeCounters.Refusal;
 import io.ashlar.volume.wire.ToIngress;
 
 /**

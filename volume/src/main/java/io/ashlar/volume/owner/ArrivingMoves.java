@@ -4,7 +4,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.rules.FenceRules.Rule;
 import io.ashlar.volume.wire.ToIngress;
 import io.ashlar.volume.wire.ToOwner;
 import io.ashlar.volume.wire.Transfer;

@@ -1,6 +1,9 @@
 package io.ashlar.volume.owner;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
+import io.ashlar.volume.owner.parts.DirtyChunks;
+import io.ashlar.volume.owner.parts.OwnedPart;
+import io.ashlar.volume.owner.parts.PendingControl;
 import io.ashlar.volume.wire.ToIngress;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,9 +1,10 @@
 package io.ashlar.volume.owner;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.volume.IoError;
+import io.ashlar.volume.owner.parts.OwnedPart;
 import io.ashlar.volume.wire.ToIngress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

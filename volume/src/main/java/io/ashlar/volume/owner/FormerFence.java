@@ -2,7 +2,8 @@ package io.ashlar.volume.owner;
 
 import io.ashlar.common.Clock;
 import io.ashlar.common.ProcessId;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.rules.FenceRules;
+import io.ashlar.volume.rules.FenceRules.Rule;
 import io.ashlar.volume.wire.HandOver;
 import io.ashlar.volume.wire.Stamp;
 import java.util.SortedMap;

@@ -4,9 +4,10 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import io.ashlar.volume.ingress.ReadOnlyRules;
-import io.ashlar.volume.ingress.Visibility;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.owner.parts.OwnedPart;
+import io.ashlar.volume.rules.FenceRules.Rule;
+import io.ashlar.volume.rules.ReadOnlyRules;
+import io.ashlar.volume.rules.Visibility;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -8,7 +8,7 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.MoveResult.Code;
 import io.ashlar.volume.MoveSettings;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.rules.FenceRules.Rule;
 import io.ashlar.volume.wire.Transfer;
 import java.time.Duration;
 import java.util.function.Consumer;

@@ -1,16 +1,18 @@
 package io.ashlar.volume.owner;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.ByteRange;
 import io.ashlar.volume.IoError;
-import io.ashlar.volume.VolumeCounters.Refusal;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.owner.parts.DirtyChunks;
+import io.ashlar.volume.owner.parts.OwnedPart;
+import io.ashlar.volume.rules.FenceRules.Rule;
+import io.ashlar.volume.statistics.VolumeCounters.Refusal;
 import io.ashlar.volume.wire.ToIngress;
 import io.ashlar.volume.wire.ToOwner;
 import java.nio.ByteBuffer;

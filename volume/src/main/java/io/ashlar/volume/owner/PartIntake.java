@@ -6,8 +6,13 @@ import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.metadata.volumes.QosSettings;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoError;
-import io.ashlar.volume.VolumeCounters.Refusal;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.owner.parts.HostFence;
+import io.ashlar.volume.owner.parts.OwnedPart;
+import io.ashlar.volume.owner.qos.VolumeTurns;
+import io.ashlar.volume.rules.FenceRules;
+import io.ashlar.volume.rules.FenceRules.Rule;
+import io.ashlar.volume.rules.ReservationChecks;
+import io.ashlar.volume.statistics.VolumeCounters.Refusal;
 import io.ashlar.volume.wire.Action;
 import io.ashlar.volume.wire.ToOwner;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +59,7 @@ final class PartIntake implements Admission.Gate {
         this.copyPointReuse = copyPointReuse;
         this.admission = new Admission(this, fence, context);
         this.mappings = new MappingCheck(volume.id, context, admission::advanceAll);
-        this.turns = new VolumeTurns(volume.record().pool(), context.throttle(), admission);
+        this.turns = new VolumeTurns(volume.record().pool(), context.throttle(), admission::call);
         this.waitingPartsMax = context.settings().waitingPartsMax();
         readLimits();
     }

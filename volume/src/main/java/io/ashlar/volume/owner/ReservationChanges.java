@@ -1,6 +1,6 @@
 package io.ashlar.volume.owner;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.LegacyReservation;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.Registration;
@@ -10,7 +10,9 @@ import io.ashlar.common.reservation.ReservationVerdict;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.volume.IoError;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.owner.parts.HostFence;
+import io.ashlar.volume.owner.parts.OwnedPart;
+import io.ashlar.volume.rules.FenceRules.Rule;
 import io.ashlar.volume.wire.ToIngress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

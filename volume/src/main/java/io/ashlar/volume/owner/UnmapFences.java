@@ -2,7 +2,8 @@ package io.ashlar.volume.owner;
 
 import io.ashlar.common.ProcessId;
 import io.ashlar.volume.IoError;
-import io.ashlar.volume.owner.FenceRules.Rule;
+import io.ashlar.volume.owner.parts.OwnedPart;
+import io.ashlar.volume.rules.FenceRules.Rule;
 import io.ashlar.volume.wire.ToIngress;
 import io.ashlar.volume.wire.ToOwner;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import io.ashlar.volume.LoopShare;
 import io.ashlar.volume.PathState;
 import io.ashlar.volume.VolumeInfo;
 import io.ashlar.volume.ingress.Ingress;
-import io.ashlar.volume.ingress.Visibility;
+import io.ashlar.volume.rules.Visibility;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;

@@ -1,9 +1,9 @@
 package io.ashlar.volume.transport;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
-import io.ashlar.volume.HostOutput;
-import io.ashlar.volume.MemoryBudget;
+import io.ashlar.common.data.Payload;
+import io.ashlar.volume.memory.HostOutput;
+import io.ashlar.volume.memory.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -1,7 +1,7 @@
 package io.ashlar.volume.transport;
 
-import io.ashlar.volume.HostOutput;
-import io.ashlar.volume.MemoryBudget;
+import io.ashlar.volume.memory.HostOutput;
+import io.ashlar.volume.memory.MemoryBudget;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.ashlar.volume.wire;
 
-import io.ashlar.common.CompareMark;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.CompareMark;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.common.reservation.AccessKind;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationCodec;

@@ -1,6 +1,6 @@
 package io.ashlar.volume.wire;
 
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.volume.IoError;
 
 /** The wire codes of {@link IoError}, which are independent of the enum's order. */

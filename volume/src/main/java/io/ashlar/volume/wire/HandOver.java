@@ -1,7 +1,7 @@
 package io.ashlar.volume.wire;
 
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.Wire;
+import io.ashlar.common.data.Wire;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;

@@ -33,8 +33,8 @@ public record Stamp(ProcessId issuer, long tick, long provenTick, boolean answer
     static Stamp decode(ByteBuf in) {
         return new Stamp(
                 VolumeMessages.readProcess(in),
-                io.ashlar.common.Wire.readLong(in),
-                io.ashlar.common.Wire.readLong(in),
-                io.ashlar.common.Wire.readBoolean(in));
+                io.ashlar.common.data.Wire.readLong(in),
+                io.ashlar.common.data.Wire.readLong(in),
+                io.ashlar.common.data.Wire.readBoolean(in));
     }
 }

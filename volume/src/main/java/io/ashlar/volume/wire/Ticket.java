@@ -1,6 +1,6 @@
 package io.ashlar.volume.wire;
 
-import io.ashlar.common.Wire;
+import io.ashlar.common.data.Wire;
 import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
 

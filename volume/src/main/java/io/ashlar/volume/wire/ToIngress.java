@@ -1,16 +1,16 @@
 package io.ashlar.volume.wire;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.Reset;
-import io.ashlar.volume.VolumeTotals;
+import io.ashlar.volume.statistics.VolumeTotals;
 import io.netty.buffer.ByteBuf;
 
 /**

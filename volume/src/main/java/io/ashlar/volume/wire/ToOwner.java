@@ -2,8 +2,8 @@ package io.ashlar.volume.wire;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.common.reservation.ReservationCodec;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.volume.Reset;

@@ -1,8 +1,8 @@
 package io.ashlar.volume.wire;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.CopyPointKey;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.metadata.volumes.CopyPointRecord;
 import io.ashlar.metadata.volumes.SnapshotRecord;

@@ -2,6 +2,7 @@ package io.ashlar.volume.owner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.volume.owner.qos.RateLimiter;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

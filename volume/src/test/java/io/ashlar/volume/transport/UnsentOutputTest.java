@@ -2,7 +2,7 @@ package io.ashlar.volume.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.volume.MemoryBudget;
+import io.ashlar.volume.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
 /** Unsent responses count against the node, and show which hosts read slowly. */

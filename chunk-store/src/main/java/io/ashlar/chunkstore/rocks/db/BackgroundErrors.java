@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore.rocks.db;
 
+import io.ashlar.chunkstore.NoSpace;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;

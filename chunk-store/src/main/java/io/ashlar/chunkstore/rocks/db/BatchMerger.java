@@ -10,7 +10,7 @@ import static io.ashlar.chunkstore.rocks.db.Batch.LOG_DATA;
 import static io.ashlar.chunkstore.rocks.db.Batch.PUT;
 import static io.ashlar.chunkstore.rocks.db.Batch.PUT_IN_FAMILY;
 
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;

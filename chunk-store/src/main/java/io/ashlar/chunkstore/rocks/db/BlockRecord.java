@@ -1,9 +1,9 @@
 package io.ashlar.chunkstore.rocks.db;
 
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Crc32c;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Crc32c;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 

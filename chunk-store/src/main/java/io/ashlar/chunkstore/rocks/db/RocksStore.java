@@ -2,6 +2,7 @@ package io.ashlar.chunkstore.rocks.db;
 
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.NoSpace;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

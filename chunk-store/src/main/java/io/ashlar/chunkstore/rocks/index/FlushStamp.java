@@ -1,10 +1,10 @@
 package io.ashlar.chunkstore.rocks.index;
 
+import io.ashlar.chunkstore.Directories;
 import io.ashlar.chunkstore.rocks.db.Batch;
-import io.ashlar.chunkstore.rocks.db.Directories;
 import io.ashlar.chunkstore.rocks.db.RocksStore;
 import io.ashlar.chunkstore.rocks.db.Seal;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

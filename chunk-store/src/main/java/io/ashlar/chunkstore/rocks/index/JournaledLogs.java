@@ -6,7 +6,7 @@ import io.ashlar.chunkstore.rocks.db.Batch;
 import io.ashlar.chunkstore.rocks.db.Keys;
 import io.ashlar.chunkstore.rocks.db.RocksStore;
 import io.ashlar.common.PgId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -8,7 +8,7 @@ import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

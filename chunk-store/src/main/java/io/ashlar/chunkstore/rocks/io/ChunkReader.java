@@ -16,7 +16,7 @@ import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

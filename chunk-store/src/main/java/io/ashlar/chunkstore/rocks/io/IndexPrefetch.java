@@ -4,7 +4,7 @@ import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.rocks.index.BlockIndex;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.PgId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import java.util.concurrent.Semaphore;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;

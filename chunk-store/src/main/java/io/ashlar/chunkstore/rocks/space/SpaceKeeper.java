@@ -1,9 +1,9 @@
 package io.ashlar.chunkstore.rocks.space;
 
 import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.NoSpace;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.chunkstore.rocks.db.Failure;
-import io.ashlar.chunkstore.rocks.db.NoSpace;
 import io.ashlar.chunkstore.rocks.db.RocksStore;
 import io.ashlar.chunkstore.rocks.db.Threads;
 import io.ashlar.chunkstore.rocks.index.DroppedGroups;

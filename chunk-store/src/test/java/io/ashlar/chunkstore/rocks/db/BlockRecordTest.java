@@ -3,11 +3,11 @@ package io.ashlar.chunkstore.rocks.db;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Crc32c;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Crc32c;
 import java.lang.foreign.SymbolLookup;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.ashlar.csi.initiator;
 
-import io.ashlar.common.DurableFile;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.csi.linux.Programs;
 import io.ashlar.csi.rpc.CsiException;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.ashlar.csi.node;
 
-import io.ashlar.common.DurableFile;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.csi.model.Attachment;
 import io.ashlar.csi.model.Ids;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.scsi.block;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.ErrorMapping;
 import io.ashlar.iscsi.scsi.task.ITNexus;

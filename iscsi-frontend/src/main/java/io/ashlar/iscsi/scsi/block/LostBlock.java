@@ -1,7 +1,7 @@
 package io.ashlar.iscsi.scsi.block;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.volume.IoError;

@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.scsi.copy;
 
-import io.ashlar.common.Payload;
+import io.ashlar.common.data.Payload;
 import io.ashlar.iscsi.scsi.copy.CopyList.Extent;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.Completion;

@@ -1,8 +1,8 @@
 package io.ashlar.iscsi.scsi.copy;
 
 import io.ashlar.common.Naa;
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.iscsi.scsi.block.Capacity;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.Designators;

@@ -7,7 +7,7 @@ import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.iscsi.scsi.task.Thresholds;
 import io.ashlar.volume.SpaceEstimate;
-import io.ashlar.volume.VolumeTotals;
+import io.ashlar.volume.statistics.VolumeTotals;
 import java.util.List;
 
 /**

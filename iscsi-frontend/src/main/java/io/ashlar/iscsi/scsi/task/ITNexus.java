@@ -1,7 +1,7 @@
 package io.ashlar.iscsi.scsi.task;
 
-import io.ashlar.common.Nonces;
 import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;

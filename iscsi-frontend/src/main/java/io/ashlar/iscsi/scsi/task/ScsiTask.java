@@ -1,15 +1,15 @@
 package io.ashlar.iscsi.scsi.task;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.AccessKind;
 import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.volume.CopyPoint;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
 import io.ashlar.volume.MoveResult;
-import io.ashlar.volume.VolumeTotals;
+import io.ashlar.volume.statistics.VolumeTotals;
 import java.util.Optional;
 import java.util.function.Consumer;
 

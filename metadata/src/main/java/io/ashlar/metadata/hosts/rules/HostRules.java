@@ -1,7 +1,7 @@
 package io.ashlar.metadata.hosts.rules;
 
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.HostGroup;
 import io.ashlar.metadata.hosts.HostRecord;

@@ -1,7 +1,7 @@
 package io.ashlar.metadata.snapshots.rules;
 
-import io.ashlar.common.Secret;
 import io.ashlar.common.crypt.CopyPointKey;
+import io.ashlar.common.crypt.Secret;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Refusals;

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.access.ApiToken;
 import io.ashlar.metadata.access.Role;
@@ -28,14 +28,14 @@ public final class AccessCodec {
 
     private AccessCodec() {}
 
-    static void writeToken(ByteBuf out, ApiToken token) {
+    public static void writeToken(ByteBuf out, ApiToken token) {
         Fields.writeText(out, token.name());
         Fields.writeText(out, token.role().label());
         Fields.writeText(out, token.hash());
         out.writeLong(token.createdMillis()).writeLong(token.expiresMillis());
     }
 
-    static ApiToken readToken(ByteBuf in) {
+    public static ApiToken readToken(ByteBuf in) {
         return new ApiToken(
                 Fields.readText(in),
                 role(Fields.readText(in)),
@@ -49,7 +49,7 @@ public final class AccessCodec {
                 .orElseThrow(() -> new WireFormatException("unknown role of a token"));
     }
 
-    static void write(ByteBuf out, Access access) {
+    public static void write(ByteBuf out, Access access) {
         out.writeInt(access.tokens().size());
         access.tokens().values().forEach(token -> writeToken(out, token));
         out.writeInt(access.nodeKeys().size());
@@ -62,15 +62,15 @@ public final class AccessCodec {
         access.revokedKeys().forEach(key -> Fields.writeText(out, key));
     }
 
-    static Access read(ByteBuf in) {
+    public static Access read(ByteBuf in) {
         TreeMap<String, ApiToken> tokens = new TreeMap<>();
         for (int i = Fields.readStateCount(in, TOKEN_BYTES_MIN); i > 0; i--) {
             ApiToken token = readToken(in);
-            ControlStateCodec.putNew(tokens, token.name(), token);
+            Fields.putNew(tokens, token.name(), token);
         }
         TreeMap<NodeId, String> nodeKeys = new TreeMap<>();
         for (int i = Fields.readStateCount(in, NODE_KEY_BYTES_MIN); i > 0; i--) {
-            ControlStateCodec.putNew(nodeKeys, Fields.readNode(in), Fields.readText(in));
+            Fields.putNew(nodeKeys, Fields.readNode(in), Fields.readText(in));
         }
         List<String> revoked = new ArrayList<>();
         for (int i = Fields.readStateCount(in, TEXT_BYTES_MIN); i > 0; i--) {

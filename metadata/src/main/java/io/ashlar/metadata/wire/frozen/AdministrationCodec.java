@@ -1,7 +1,7 @@
 package io.ashlar.metadata.wire.frozen;
 
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.access.AdminRequest;
 import io.ashlar.metadata.access.Administration;
 import io.ashlar.metadata.access.AuditEntry;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
  *   key, text; index, 8; digest, 8; values, 4, and each, 8; status, 2; answer, text
  * </pre>
  */
-final class AdministrationCodec {
+public final class AdministrationCodec {
     private static final int ENTRY_BYTES_MIN = 26;
     private static final int REQUEST_BYTES_MIN = 26;
 
@@ -31,7 +31,7 @@ final class AdministrationCodec {
 
     private AdministrationCodec() {}
 
-    static void writeRequest(ByteBuf out, AdminRequest request) {
+    public static void writeRequest(ByteBuf out, AdminRequest request) {
         Fields.writeText(out, request.key());
         out.writeInt(request.step()).writeLong(request.digest());
         Fields.writeNode(out, request.node());
@@ -42,7 +42,7 @@ final class AdministrationCodec {
         Fields.writeText(out, request.detail());
     }
 
-    static AdminRequest readRequest(ByteBuf in, boolean hasToken) {
+    public static AdminRequest readRequest(ByteBuf in, boolean hasToken) {
         String token = hasToken ? Fields.readText(in) : "";
         if (hasToken && token.isEmpty()) {
             throw new WireFormatException("a token without a name");
@@ -63,7 +63,7 @@ final class AdministrationCodec {
     /**
      * @throws IllegalArgumentException if it is too long
      */
-    static void writeAnswer(ByteBuf out, String answer) {
+    public static void writeAnswer(ByteBuf out, String answer) {
         int start = out.writerIndex();
         Wire.writeString(out, answer);
         io.ashlar.common.Check.argument(
@@ -72,11 +72,11 @@ final class AdministrationCodec {
                 ANSWER_BYTES_MAX);
     }
 
-    static String readAnswer(ByteBuf in) {
+    public static String readAnswer(ByteBuf in) {
         return Wire.readString(in, ANSWER_BYTES_MAX);
     }
 
-    static void write(ByteBuf out, Administration administration) {
+    public static void write(ByteBuf out, Administration administration) {
         out.writeInt(administration.audit().size());
         for (AuditEntry entry : administration.audit()) {
             out.writeLong(entry.index()).writeLong(entry.millis());
@@ -101,7 +101,7 @@ final class AdministrationCodec {
                 });
     }
 
-    static Administration read(ByteBuf in, boolean hasTokens) {
+    public static Administration read(ByteBuf in, boolean hasTokens) {
         int entries = Fields.readStateCount(in, ENTRY_BYTES_MIN);
         List<AuditEntry> audit = new ArrayList<>(entries);
         for (int i = 0; i < entries; i++) {

@@ -1,9 +1,9 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
 import io.ashlar.common.crypt.CopyPointKey;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.CopyPointRecord;
 import io.ashlar.metadata.volumes.SnapshotRecord;
@@ -24,13 +24,13 @@ import java.util.TreeMap;
  *     secret; over, 1
  * </pre>
  */
-final class CopyPointCodec {
+public final class CopyPointCodec {
     private static final int POINT_BYTES_MIN = LayersCodec.SNAPSHOT_BYTES_MIN + 3;
     private static final int VOLUME_BYTES_MIN = 12 + POINT_BYTES_MIN;
 
     private CopyPointCodec() {}
 
-    static void write(ByteBuf out, ControlState state) {
+    public static void write(ByteBuf out, ControlState state) {
         List<VolumeRecord> having =
                 state.volumes().values().stream()
                         .filter(volume -> !volume.layers().copyPoints().isEmpty())
@@ -47,7 +47,7 @@ final class CopyPointCodec {
         }
     }
 
-    static void writeKey(ByteBuf out, CopyPointKey key) {
+    public static void writeKey(ByteBuf out, CopyPointKey key) {
         switch (key) {
             case CopyPointKey.Clear(var secret) ->
                     Fields.writeSecret(out.writeBoolean(false), secret);
@@ -56,14 +56,14 @@ final class CopyPointCodec {
         }
     }
 
-    static CopyPointKey readKey(ByteBuf in) {
+    public static CopyPointKey readKey(ByteBuf in) {
         return Wire.readBoolean(in)
                 ? new CopyPointKey.Closed(SealedCodec.read(in))
                 : new CopyPointKey.Clear(Fields.readSecret(in));
     }
 
     /** Adds the copy points to {@code volumes}. */
-    static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
+    public static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
         for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             VolumeRecord volume = volumes.get(id);

@@ -1,14 +1,14 @@
 package io.ashlar.metadata.wire.frozen;
 
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.crypt.ChapSecrets;
+import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
@@ -16,6 +16,7 @@ import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.model.Limits;
 import io.netty.buffer.ByteBuf;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -57,7 +58,7 @@ public final class Fields {
      * load any state that it could save, also one that older rules or a recovery have let grow past
      * a limit.
      */
-    static int readStateCount(ByteBuf in, int elementBytesMin) {
+    public static int readStateCount(ByteBuf in, int elementBytesMin) {
         return Wire.readCount(in, Integer.MAX_VALUE, elementBytesMin);
     }
 
@@ -69,12 +70,12 @@ public final class Fields {
         return new NodeId(Wire.readShort(in));
     }
 
-    static void writeNodes(ByteBuf out, SortedSet<NodeId> nodes) {
+    public static void writeNodes(ByteBuf out, SortedSet<NodeId> nodes) {
         out.writeInt(nodes.size());
         nodes.forEach(node -> writeNode(out, node));
     }
 
-    static SortedSet<NodeId> readNodes(ByteBuf in) {
+    public static SortedSet<NodeId> readNodes(ByteBuf in) {
         int count = Wire.readCount(in, Limits.NODES_MAX, NODE_BYTES);
         TreeSet<NodeId> nodes = new TreeSet<>();
         for (int i = 0; i < count; i++) {
@@ -83,12 +84,12 @@ public final class Fields {
         return nodes;
     }
 
-    static void writeProcess(ByteBuf out, ProcessId process) {
+    public static void writeProcess(ByteBuf out, ProcessId process) {
         writeNode(out, process.node());
         out.writeLong(process.incarnation());
     }
 
-    static ProcessId readProcess(ByteBuf in) {
+    public static ProcessId readProcess(ByteBuf in) {
         return new ProcessId(readNode(in), Wire.readLong(in));
     }
 
@@ -104,13 +105,13 @@ public final class Fields {
         return new VolumeId(Wire.readLong(in));
     }
 
-    static void writeMember(ByteBuf out, Member member) {
+    public static void writeMember(ByteBuf out, Member member) {
         writeProcess(out, member.process());
         Wire.writeUuid(out, member.bootId());
         Wire.writeUuid(out, member.device().value());
     }
 
-    static Member readMember(ByteBuf in) {
+    public static Member readMember(ByteBuf in) {
         ProcessId process = readProcess(in);
         return new Member(
                 process.node(),
@@ -119,17 +120,17 @@ public final class Fields {
                 new DeviceId(Wire.readUuid(in)));
     }
 
-    static void writeMapping(ByteBuf out, Mapping mapping) {
+    public static void writeMapping(ByteBuf out, Mapping mapping) {
         writeText(out, mapping.host());
         out.writeLong(mapping.volume().value()).writeInt(mapping.lun());
     }
 
-    static Mapping readMapping(ByteBuf in) {
+    public static Mapping readMapping(ByteBuf in) {
         return new Mapping(readText(in), readVolume(in), Wire.readInt(in));
     }
 
     /** One byte: no secrets, the host's, or both; then each secret, with a length of two bytes. */
-    static void writeChap(ByteBuf out, Optional<ChapSecrets> chap) {
+    public static void writeChap(ByteBuf out, Optional<ChapSecrets> chap) {
         if (chap.isEmpty()) {
             out.writeByte(NO_CHAP);
             return;
@@ -140,7 +141,7 @@ public final class Fields {
         target.ifPresent(secret -> writeSecret(out, secret));
     }
 
-    static Optional<ChapSecrets> readChap(ByteBuf in) {
+    public static Optional<ChapSecrets> readChap(ByteBuf in) {
         int code = Wire.readByte(in);
         return switch (code) {
             case NO_CHAP -> Optional.empty();
@@ -151,13 +152,13 @@ public final class Fields {
         };
     }
 
-    static void writeSecret(ByteBuf out, Secret secret) {
+    public static void writeSecret(ByteBuf out, Secret secret) {
         io.ashlar.common.Check.argument(
                 secret.length() <= TEXT_BYTES_MAX, "secret of more than %s bytes", TEXT_BYTES_MAX);
         out.writeShort(secret.length()).writeBytes(secret.reveal());
     }
 
-    static Secret readSecret(ByteBuf in) {
+    public static Secret readSecret(ByteBuf in) {
         int length = Wire.readShort(in);
         if (length > TEXT_BYTES_MAX) {
             throw new WireFormatException(
@@ -169,7 +170,7 @@ public final class Fields {
         return Secret.of(bytes);
     }
 
-    static void writeAdminState(ByteBuf out, AdminState state) {
+    public static void writeAdminState(ByteBuf out, AdminState state) {
         out.writeByte(
                 switch (state) {
                     case ACTIVE -> 1;
@@ -178,7 +179,7 @@ public final class Fields {
                 });
     }
 
-    static AdminState readAdminState(ByteBuf in) {
+    public static AdminState readAdminState(ByteBuf in) {
         int code = Wire.readByte(in);
         return switch (code) {
             case 1 -> AdminState.ACTIVE;
@@ -255,4 +256,12 @@ public final class Fields {
         return new WireFormatException(
                 what + " " + code + " was written by a newer Ashlar: upgrade this node");
     }
+
+    public static <K, V> void putNew(Map<K, V> map, K key, V value) {
+        if (map.putIfAbsent(key, value) != null) {
+            throw new WireFormatException(key + " is there twice");
+        }
+    }
+
+
 }

@@ -1,6 +1,6 @@
 package io.ashlar.metadata.wire.frozen;
 
-import io.ashlar.common.Wire;
+import io.ashlar.common.data.Wire;
 import io.ashlar.metadata.health.HealthMute;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -14,27 +14,27 @@ import java.util.List;
  * mutes    count, 4; then each
  * </pre>
  */
-final class HealthMuteCodec {
+public final class HealthMuteCodec {
     private static final int MUTE_BYTES_MIN = 12;
 
     private HealthMuteCodec() {}
 
-    static void write(ByteBuf out, HealthMute mute) {
+    public static void write(ByteBuf out, HealthMute mute) {
         Fields.writeText(out, mute.code());
         Fields.writeText(out, mute.subject());
         out.writeLong(mute.untilMillis());
     }
 
-    static HealthMute read(ByteBuf in) {
+    public static HealthMute read(ByteBuf in) {
         return new HealthMute(Fields.readText(in), Fields.readText(in), Wire.readLong(in));
     }
 
-    static void writeAll(ByteBuf out, List<HealthMute> mutes) {
+    public static void writeAll(ByteBuf out, List<HealthMute> mutes) {
         out.writeInt(mutes.size());
         mutes.forEach(mute -> write(out, mute));
     }
 
-    static List<HealthMute> readAll(ByteBuf in) {
+    public static List<HealthMute> readAll(ByteBuf in) {
         List<HealthMute> mutes = new ArrayList<>();
         for (int i = Fields.readStateCount(in, MUTE_BYTES_MIN); i > 0; i--) {
             mutes.add(read(in));

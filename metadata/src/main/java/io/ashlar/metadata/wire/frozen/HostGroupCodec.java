@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.hosts.HostGroup;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.model.Limits;
@@ -24,7 +24,7 @@ import java.util.TreeSet;
  *   volumes, 4; then for each: LUN, 4; volume, 8
  * </pre>
  */
-final class HostGroupCodec {
+public final class HostGroupCodec {
     private static final int GROUP_BYTES_MIN = 10;
     private static final int HOST_BYTES_MIN = 2;
     private static final int VOLUME_BYTES = 12;
@@ -32,7 +32,7 @@ final class HostGroupCodec {
     private HostGroupCodec() {}
 
     /** Hosts as a count, and of each its own mappings, if it has any. */
-    static void writeOwnMappings(ByteBuf out, ControlState state) {
+    public static void writeOwnMappings(ByteBuf out, ControlState state) {
         List<List<Mapping>> own =
                 state.mappings().values().stream()
                         .map(ofHost ->
@@ -48,7 +48,7 @@ final class HostGroupCodec {
         }
     }
 
-    static void write(ByteBuf out, ControlState state) {
+    public static void write(ByteBuf out, ControlState state) {
         out.writeInt(state.hostGroups().size());
         for (HostGroup group : state.hostGroups().values()) {
             Fields.writeText(out, group.name());
@@ -63,7 +63,7 @@ final class HostGroupCodec {
      * @param hosts all that are known
      * @param mappings the hosts' own, to which those of the groups are added
      */
-    static SortedMap<String, HostGroup> read(
+    public static SortedMap<String, HostGroup> read(
             ByteBuf in,
             Set<String> hosts,
             SortedMap<String, SortedMap<Integer, Mapping>> mappings) {

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.volumes.ImportBook;
 import io.ashlar.metadata.volumes.ImportRecord;
 import io.netty.buffer.ByteBuf;
@@ -20,14 +20,14 @@ import java.util.UUID;
  *   layer, 8; id, 16
  * </pre>
  */
-final class ImportCodec {
+public final class ImportCodec {
     private static final int RUNNING_BYTES = 41;
     private static final int VOLUME_BYTES_MIN = 12 + 24;
     private static final int ORIGIN_BYTES = 24;
 
     private ImportCodec() {}
 
-    static void write(ByteBuf out, ImportBook imports) {
+    public static void write(ByteBuf out, ImportBook imports) {
         out.writeInt(imports.running().size());
         imports.running()
                 .forEach((volume, running) -> {
@@ -43,7 +43,7 @@ final class ImportCodec {
                 });
     }
 
-    static ImportBook read(ByteBuf in) {
+    public static ImportBook read(ByteBuf in) {
         TreeMap<VolumeId, ImportRecord> running = new TreeMap<>();
         for (int i = Fields.readStateCount(in, RUNNING_BYTES); i > 0; i--) {
             VolumeId volume = Fields.readVolume(in);

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.GroupSet;
 import io.ashlar.metadata.jobs.JobBoard;
@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Jobs and settings, as parts of commands and of the control state. */
-final class JobCodec {
+public final class JobCodec {
     private static final int JOB_BYTES_MIN = 53;
     private static final int POOL_BITS_BYTES_MIN = 9;
 
@@ -36,7 +36,7 @@ final class JobCodec {
 
     private JobCodec() {}
 
-    static void writeKind(ByteBuf out, JobKind kind) {
+    public static void writeKind(ByteBuf out, JobKind kind) {
         switch (kind) {
             case JobKind.Drain(var node) -> Fields.writeNode(out.writeByte(DRAIN), node);
             case JobKind.Rebuild(var process) ->
@@ -62,7 +62,7 @@ final class JobCodec {
         }
     }
 
-    static JobKind readKind(ByteBuf in) {
+    public static JobKind readKind(ByteBuf in) {
         int kind = Wire.readByte(in);
         return switch (kind) {
             case DRAIN -> new JobKind.Drain(Fields.readNode(in));
@@ -89,17 +89,17 @@ final class JobCodec {
         };
     }
 
-    static void writeStamp(ByteBuf out, JobStamp stamp) {
+    public static void writeStamp(ByteBuf out, JobStamp stamp) {
         Fields.writeNode(out, stamp.node());
         out.writeLong(stamp.millis()).writeBoolean(stamp.byOperator());
     }
 
-    static JobStamp readStamp(ByteBuf in) {
+    public static JobStamp readStamp(ByteBuf in) {
         NodeId node = Fields.readNode(in);
         return new JobStamp(node, Wire.readLong(in), Wire.readBoolean(in));
     }
 
-    static void writeState(ByteBuf out, State state) {
+    public static void writeState(ByteBuf out, State state) {
         out.writeByte(
                 switch (state) {
                     case RUNNING -> 1;
@@ -110,7 +110,7 @@ final class JobCodec {
                 });
     }
 
-    static State readState(ByteBuf in) {
+    public static State readState(ByteBuf in) {
         int code = Wire.readByte(in);
         return switch (code) {
             case 1 -> State.RUNNING;
@@ -123,7 +123,7 @@ final class JobCodec {
     }
 
     /** All but explicit ALUA, which older versions do not know. */
-    static void writeSettings(ByteBuf out, ClusterSettings settings) {
+    public static void writeSettings(ByteBuf out, ClusterSettings settings) {
         out.writeLong(settings.away().toMillis())
                 .writeInt(settings.movesPerNodeMax())
                 .writeBoolean(settings.rebalances())
@@ -131,7 +131,7 @@ final class JobCodec {
                 .writeLong(settings.copyBytesPerSecondMax());
     }
 
-    static ClusterSettings readSettings(ByteBuf in) {
+    public static ClusterSettings readSettings(ByteBuf in) {
         long awayMillis = Wire.readLong(in);
         if (awayMillis < 0 || awayMillis > AWAY_MILLIS_MAX) {
             throw new WireFormatException("away for " + awayMillis + " ms");
@@ -144,12 +144,12 @@ final class JobCodec {
                 Wire.readLong(in));
     }
 
-    static void writeBoard(ByteBuf out, JobBoard jobs) {
+    public static void writeBoard(ByteBuf out, JobBoard jobs) {
         out.writeLong(jobs.nextId()).writeInt(jobs.all().size());
         jobs.all().values().forEach(job -> writeJob(out, job));
     }
 
-    static JobBoard readBoard(ByteBuf in) {
+    public static JobBoard readBoard(ByteBuf in) {
         long nextId = Wire.readLong(in);
         TreeMap<Long, JobRecord> jobs = new TreeMap<>();
 

@@ -2,8 +2,8 @@ package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
@@ -29,7 +29,7 @@ import java.util.TreeMap;
  * spans: 2; then for each: volume, 8; first, 8; last, 8; end, chunk 8 and block 4
  * </pre>
  */
-final class LayersCodec {
+public final class LayersCodec {
     private static final int SPAN_BYTES = 36;
     static final int SNAPSHOT_BYTES_MIN = 37;
 
@@ -38,7 +38,7 @@ final class LayersCodec {
 
     private LayersCodec() {}
 
-    static void write(ByteBuf out, ControlState state) {
+    public static void write(ByteBuf out, ControlState state) {
         List<VolumeRecord> layered =
                 state.volumes().values().stream()
                         .filter(volume -> !volume.layers().equals(VolumeLayers.FIRST))
@@ -70,7 +70,7 @@ final class LayersCodec {
     }
 
     /** Adds the layers to {@code volumes}. */
-    static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
+    public static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
 
         for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
@@ -147,14 +147,14 @@ final class LayersCodec {
         return span.until(chunk, block);
     }
 
-    static void writeParts(ByteBuf out, List<SnapshotCommand.TakeSnapshots.Part> parts) {
+    public static void writeParts(ByteBuf out, List<SnapshotCommand.TakeSnapshots.Part> parts) {
         out.writeInt(parts.size());
         for (SnapshotCommand.TakeSnapshots.Part part : parts) {
             out.writeLong(part.volume().value()).writeLong(part.expectedAccessEpoch());
         }
     }
 
-    static List<SnapshotCommand.TakeSnapshots.Part> readParts(ByteBuf in) {
+    public static List<SnapshotCommand.TakeSnapshots.Part> readParts(ByteBuf in) {
         int count = Wire.readCount(in, Limits.VOLUMES_MAX, PART_BYTES);
         List<SnapshotCommand.TakeSnapshots.Part> parts = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

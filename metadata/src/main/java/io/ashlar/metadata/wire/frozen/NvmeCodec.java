@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControllerRanges;
 import io.netty.buffer.ByteBuf;
@@ -24,24 +24,24 @@ import java.util.TreeMap;
  * ranges   of controller ids that are claimed, 4; then for each: the node, 2; the range, 1
  * </pre>
  */
-final class NvmeCodec {
+public final class NvmeCodec {
     private static final int NODE_BYTES_MIN = 4;
     private static final int TEXT_BYTES_MIN = 2;
     private static final int RANGE_BYTES = 3;
 
     private NvmeCodec() {}
 
-    static void writeNode(ByteBuf out, NodeRecord node) {
+    public static void writeNode(ByteBuf out, NodeRecord node) {
         Fields.writeNodeRecord(out, node);
         Fields.writeText(out, node.addresses().nvme());
     }
 
-    static NodeRecord readNode(ByteBuf in) {
+    public static NodeRecord readNode(ByteBuf in) {
         NodeRecord node = Fields.readNodeRecord(in);
         return node.withNvme(Fields.readText(in));
     }
 
-    static void writeNodes(ByteBuf out, Collection<NodeRecord> nodes) {
+    public static void writeNodes(ByteBuf out, Collection<NodeRecord> nodes) {
         List<NodeRecord> some = nodes.stream().filter(NodeRecord::hasNvme).toList();
         out.writeInt(some.size());
         for (NodeRecord node : some) {
@@ -51,7 +51,7 @@ final class NvmeCodec {
     }
 
     /** Adds the NVMe addresses to {@code nodes}. */
-    static void readNodes(ByteBuf in, Map<NodeId, NodeRecord> nodes) {
+    public static void readNodes(ByteBuf in, Map<NodeId, NodeRecord> nodes) {
         for (int i = Fields.readStateCount(in, NODE_BYTES_MIN); i > 0; i--) {
             NodeId id = Fields.readNode(in);
             String address = Fields.readText(in);
@@ -63,7 +63,7 @@ final class NvmeCodec {
         }
     }
 
-    static void writeNqns(ByteBuf out, SortedMap<String, String> nqns) {
+    public static void writeNqns(ByteBuf out, SortedMap<String, String> nqns) {
         out.writeInt(nqns.size());
         nqns.forEach((nqn, host) -> {
             Fields.writeText(out, nqn);
@@ -71,7 +71,7 @@ final class NvmeCodec {
         });
     }
 
-    static SortedMap<String, String> readNqns(ByteBuf in, Set<String> hosts) {
+    public static SortedMap<String, String> readNqns(ByteBuf in, Set<String> hosts) {
         TreeMap<String, String> nqns = new TreeMap<>();
 
         for (int i = Fields.readStateCount(in, 2 * TEXT_BYTES_MIN); i > 0; i--) {
@@ -84,7 +84,7 @@ final class NvmeCodec {
         return Collections.unmodifiableSortedMap(nqns);
     }
 
-    static void writeRanges(ByteBuf out, Collection<NodeRecord> nodes) {
+    public static void writeRanges(ByteBuf out, Collection<NodeRecord> nodes) {
         List<NodeRecord> some = nodes.stream().filter(n -> n.controllerRange() != 0).toList();
         out.writeInt(some.size());
         for (NodeRecord node : some) {
@@ -94,7 +94,7 @@ final class NvmeCodec {
     }
 
     /** Gives the nodes the ranges that they have claimed. */
-    static void readRanges(ByteBuf in, Map<NodeId, NodeRecord> nodes) {
+    public static void readRanges(ByteBuf in, Map<NodeId, NodeRecord> nodes) {
         for (int i = Fields.readStateCount(in, RANGE_BYTES); i > 0; i--) {
             NodeId id = Fields.readNode(in);
             int range = Wire.readByte(in);

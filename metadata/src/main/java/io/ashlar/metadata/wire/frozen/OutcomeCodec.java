@@ -1,6 +1,6 @@
 package io.ashlar.metadata.wire.frozen;
 
-import io.ashlar.common.Wire;
+import io.ashlar.common.data.Wire;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.netty.buffer.ByteBuf;

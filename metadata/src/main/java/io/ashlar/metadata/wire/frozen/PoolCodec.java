@@ -1,6 +1,6 @@
 package io.ashlar.metadata.wire.frozen;
 
-import io.ashlar.common.Wire;
+import io.ashlar.common.data.Wire;
 import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.metadata.cluster.Pool;
 import io.netty.buffer.ByteBuf;
@@ -12,22 +12,22 @@ import io.netty.buffer.ByteBuf;
  * id, 4; name, text; groups, 4; replicas, 4; inSyncMin, 4; compression, 1
  * </pre>
  */
-final class PoolCodec {
-    static final int BYTES_MIN = 18;
+public final class PoolCodec {
+    public static final int BYTES_MIN = 18;
 
     private static final int NONE = 0;
     private static final int LZ4 = 1;
 
     private PoolCodec() {}
 
-    static void write(ByteBuf out, Pool pool) {
+    public static void write(ByteBuf out, Pool pool) {
         out.writeInt(pool.id());
         Fields.writeText(out, pool.name());
         out.writeInt(pool.pgCount()).writeInt(pool.replicas()).writeInt(pool.inSyncMin());
         writeCompression(out, pool.compression());
     }
 
-    static Pool read(ByteBuf in) {
+    public static Pool read(ByteBuf in) {
         return new Pool(
                 Wire.readInt(in),
                 Fields.readText(in),
@@ -37,7 +37,7 @@ final class PoolCodec {
                 readCompression(in));
     }
 
-    static void writeCompression(ByteBuf out, Compression compression) {
+    public static void writeCompression(ByteBuf out, Compression compression) {
         out.writeByte(
                 switch (compression) {
                     case NONE -> NONE;
@@ -45,7 +45,7 @@ final class PoolCodec {
                 });
     }
 
-    static Compression readCompression(ByteBuf in) {
+    public static Compression readCompression(ByteBuf in) {
         int code = Wire.readByte(in);
         return switch (code) {
             case NONE -> Compression.NONE;

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.model.Limits;
 import io.netty.buffer.ByteBuf;
@@ -22,7 +22,7 @@ import java.util.Map;
  *
  * The lists are complete: they repeat the first portals, which older versions have too.
  */
-final class PortalCodec {
+public final class PortalCodec {
     private static final int NODE_BYTES_MIN = 12;
     private static final int TEXT_BYTES_MIN = 2;
 
@@ -33,16 +33,16 @@ final class PortalCodec {
 
     private PortalCodec() {}
 
-    static void writeNode(ByteBuf out, NodeRecord node) {
+    public static void writeNode(ByteBuf out, NodeRecord node) {
         Fields.writeNodeRecord(out, node);
         writePortals(out, node);
     }
 
-    static NodeRecord readNode(ByteBuf in) {
+    public static NodeRecord readNode(ByteBuf in) {
         return readPortals(in, Fields.readNodeRecord(in));
     }
 
-    static void writeNodes(ByteBuf out, Collection<NodeRecord> nodes) {
+    public static void writeNodes(ByteBuf out, Collection<NodeRecord> nodes) {
         List<NodeRecord> some = nodes.stream().filter(NodeRecord::hasSeveralPortals).toList();
         out.writeInt(some.size());
         for (NodeRecord node : some) {
@@ -52,7 +52,7 @@ final class PortalCodec {
     }
 
     /** Adds the portals to {@code nodes}. */
-    static void readNodes(ByteBuf in, Map<NodeId, NodeRecord> nodes) {
+    public static void readNodes(ByteBuf in, Map<NodeId, NodeRecord> nodes) {
         for (int i = Fields.readStateCount(in, NODE_BYTES_MIN); i > 0; i--) {
             NodeId id = Fields.readNode(in);
             NodeRecord node = nodes.get(id);

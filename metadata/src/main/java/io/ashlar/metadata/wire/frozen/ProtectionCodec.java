@@ -1,7 +1,7 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.common.reservation.ReservationCodec;
 import io.ashlar.common.reservation.WriteProtection;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -11,19 +11,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The write protection of volumes as bytes, part of {@link ControlStateCodec}.
+ * The write protection of volumes as bytes, part of {@code ControlStateCodec}.
  *
  * <pre>
  * volumes that ever were protected, 4; then for each:
  *   id, 8; write protection, as in ReservationCodec
  * </pre>
  */
-final class ProtectionCodec {
+public final class ProtectionCodec {
     private static final int BYTES_MIN = 26;
 
     private ProtectionCodec() {}
 
-    static void write(ByteBuf out, Collection<VolumeRecord> volumes) {
+    public static void write(ByteBuf out, Collection<VolumeRecord> volumes) {
         List<VolumeRecord> some = volumes.stream().filter(ProtectionCodec::isKnown).toList();
         out.writeInt(some.size());
         for (VolumeRecord volume : some) {
@@ -32,7 +32,7 @@ final class ProtectionCodec {
         }
     }
 
-    static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
+    public static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
         for (int i = Fields.readStateCount(in, BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             VolumeRecord volume = volumes.get(id);

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.volumes.QosSettings;
 import io.netty.buffer.ByteBuf;
@@ -18,12 +18,12 @@ import java.util.TreeMap;
  * limits: commands per second, 8; bytes per second, 8; burst in seconds, 8
  * </pre>
  */
-final class QosCodec {
+public final class QosCodec {
     private static final int LIMITS_BYTES = 24;
 
     private QosCodec() {}
 
-    static void write(ByteBuf out, QosSettings settings) {
+    public static void write(ByteBuf out, QosSettings settings) {
         out.writeInt(settings.pools().size());
         settings.pools().forEach((pool, limits) -> writeLimits(out.writeInt(pool), limits));
         out.writeInt(settings.volumes().size());
@@ -31,7 +31,7 @@ final class QosCodec {
                 .forEach((volume, limits) -> writeLimits(out.writeLong(volume.value()), limits));
     }
 
-    static QosSettings read(ByteBuf in) {
+    public static QosSettings read(ByteBuf in) {
         TreeMap<Integer, QosLimits> pools = new TreeMap<>();
         for (int i = Fields.readStateCount(in, 4 + LIMITS_BYTES); i > 0; i--) {
             int pool = Wire.readInt(in);
@@ -51,13 +51,13 @@ final class QosCodec {
                 Collections.unmodifiableSortedMap(volumes));
     }
 
-    static void writeLimits(ByteBuf out, QosLimits limits) {
+    public static void writeLimits(ByteBuf out, QosLimits limits) {
         out.writeLong(limits.iops())
                 .writeLong(limits.bytesPerSecond())
                 .writeLong(limits.burstSeconds());
     }
 
-    static QosLimits readLimits(ByteBuf in) {
+    public static QosLimits readLimits(ByteBuf in) {
         return new QosLimits(Wire.readLong(in), Wire.readLong(in), Wire.readLong(in));
     }
 }

@@ -2,8 +2,8 @@ package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Recovery;
@@ -27,13 +27,13 @@ import java.util.TreeMap;
  * the former recovery, likewise
  * </pre>
  */
-final class RecoveryCodec {
+public final class RecoveryCodec {
     private static final int POSITION_BYTES_MIN = 20;
     private static final int HELD_BYTES = 12;
 
     private RecoveryCodec() {}
 
-    static void write(ByteBuf out, Recovery recovery) {
+    public static void write(ByteBuf out, Recovery recovery) {
         out.writeLong(recovery.generation());
         if (recovery.generation() == 0) {
             return;
@@ -54,7 +54,7 @@ final class RecoveryCodec {
         write(out, recovery.former().orElse(Recovery.NONE));
     }
 
-    static Recovery read(ByteBuf in) {
+    public static Recovery read(ByteBuf in) {
         return read(in, Recovery.HISTORY_MAX).orElse(Recovery.NONE);
     }
 
@@ -73,14 +73,14 @@ final class RecoveryCodec {
         boolean isOpen = Wire.readBoolean(in);
         TreeMap<PgId, Recovery.Position> positions = new TreeMap<>();
         for (int i = Fields.readStateCount(in, POSITION_BYTES_MIN); i > 0; i--) {
-            ControlStateCodec.putNew(
+            Fields.putNew(
                     positions,
                     Fields.readPg(in),
                     new Recovery.Position(Wire.readLong(in), Wire.readLong(in)));
         }
         TreeMap<VolumeId, Set<Hold>> held = new TreeMap<>();
         for (int i = Fields.readStateCount(in, HELD_BYTES); i > 0; i--) {
-            ControlStateCodec.putNew(held, Fields.readVolume(in), holds(Wire.readInt(in)));
+            Fields.putNew(held, Fields.readVolume(in), holds(Wire.readInt(in)));
         }
         return Optional.of(
                 new Recovery(
@@ -104,12 +104,12 @@ final class RecoveryCodec {
         return Collections.unmodifiableSet(holds);
     }
 
-    static void writeVolumes(ByteBuf out, List<VolumeId> volumes) {
+    public static void writeVolumes(ByteBuf out, List<VolumeId> volumes) {
         out.writeInt(volumes.size());
         volumes.forEach(volume -> out.writeLong(volume.value()));
     }
 
-    static List<VolumeId> readVolumes(ByteBuf in) {
+    public static List<VolumeId> readVolumes(ByteBuf in) {
         List<VolumeId> volumes = new ArrayList<>();
         for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, Long.BYTES); i > 0; i--) {
             volumes.add(Fields.readVolume(in));

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.netty.buffer.ByteBuf;
@@ -19,17 +19,17 @@ import java.util.TreeSet;
  *     every, 8; at, 8; keep, 4; done, 8
  * </pre>
  */
-final class ScheduleCodec {
+public final class ScheduleCodec {
     private static final int BYTES_MIN = 34;
 
     private ScheduleCodec() {}
 
-    static void write(ByteBuf out, SortedMap<String, SnapshotSchedule> schedules) {
+    public static void write(ByteBuf out, SortedMap<String, SnapshotSchedule> schedules) {
         out.writeInt(schedules.size());
         schedules.values().forEach(schedule -> write(out, schedule));
     }
 
-    static SortedMap<String, SnapshotSchedule> readAll(ByteBuf in) {
+    public static SortedMap<String, SnapshotSchedule> readAll(ByteBuf in) {
         TreeMap<String, SnapshotSchedule> schedules = new TreeMap<>();
         for (int i = Fields.readStateCount(in, BYTES_MIN); i > 0; i--) {
             SnapshotSchedule schedule = read(in);
@@ -40,7 +40,7 @@ final class ScheduleCodec {
         return Collections.unmodifiableSortedMap(schedules);
     }
 
-    static void write(ByteBuf out, SnapshotSchedule schedule) {
+    public static void write(ByteBuf out, SnapshotSchedule schedule) {
         Fields.writeText(out, schedule.name());
         out.writeInt(schedule.volumes().size());
         schedule.volumes().forEach(volume -> out.writeLong(volume.value()));
@@ -50,7 +50,7 @@ final class ScheduleCodec {
                 .writeLong(schedule.doneMillis());
     }
 
-    static SnapshotSchedule read(ByteBuf in) {
+    public static SnapshotSchedule read(ByteBuf in) {
         String name = Fields.readText(in);
         TreeSet<VolumeId> volumes = new TreeSet<>();
         for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, 8); i > 0; i--) {

@@ -1,13 +1,13 @@
 package io.ashlar.metadata.wire.frozen;
 
-import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.netty.buffer.ByteBuf;
@@ -28,7 +28,7 @@ import java.util.Optional;
  * hosts    with NVMe keys, 4; then for each: name; NVMe
  * </pre>
  */
-final class SealedCodec {
+public final class SealedCodec {
     /** Far above what any secret takes. */
     private static final int BOX_BYTES_MAX = 1024;
 
@@ -37,22 +37,22 @@ final class SealedCodec {
 
     private SealedCodec() {}
 
-    static void write(ByteBuf out, Sealed sealed) {
+    public static void write(ByteBuf out, Sealed sealed) {
         Wire.writePayload(out.writeLong(sealed.key().value()), sealed.box());
     }
 
-    static Sealed read(ByteBuf in) {
+    public static Sealed read(ByteBuf in) {
         KeyId key = new KeyId(Wire.readLong(in));
         Payload box = Wire.readPayload(in, BOX_BYTES_MAX);
         return new Sealed(key, box);
     }
 
-    static void writeChap(ByteBuf out, SealedChap chap) {
+    public static void writeChap(ByteBuf out, SealedChap chap) {
         write(out, chap.initiator());
         writeOptional(out, chap.target());
     }
 
-    static SealedChap readChap(ByteBuf in) {
+    public static SealedChap readChap(ByteBuf in) {
         Sealed initiator = read(in);
         return new SealedChap(initiator, readOptional(in));
     }
@@ -66,17 +66,17 @@ final class SealedCodec {
         return Wire.readBoolean(in) ? Optional.of(read(in)) : Optional.empty();
     }
 
-    static void writeNvmeKeys(ByteBuf out, SealedNvmeKeys keys) {
+    public static void writeNvmeKeys(ByteBuf out, SealedNvmeKeys keys) {
         writeOptional(out, keys.host());
         writeOptional(out, keys.controller());
         writeOptional(out, keys.tls());
     }
 
-    static SealedNvmeKeys readNvmeKeys(ByteBuf in) {
+    public static SealedNvmeKeys readNvmeKeys(ByteBuf in) {
         return new SealedNvmeKeys(readOptional(in), readOptional(in), readOptional(in));
     }
 
-    static void writeNvmeHosts(ByteBuf out, Collection<HostRecord> hosts) {
+    public static void writeNvmeHosts(ByteBuf out, Collection<HostRecord> hosts) {
         List<HostRecord> some = hosts.stream().filter(h -> !h.nvme().isEmpty()).toList();
         out.writeInt(some.size());
         for (HostRecord host : some) {
@@ -86,7 +86,7 @@ final class SealedCodec {
     }
 
     /** Gives the hosts their NVMe keys. */
-    static void readNvmeHosts(ByteBuf in, Map<String, HostRecord> hosts) {
+    public static void readNvmeHosts(ByteBuf in, Map<String, HostRecord> hosts) {
         for (int i = Fields.readStateCount(in, HOST_BYTES_MIN); i > 0; i--) {
             String name = Fields.readText(in);
             SealedNvmeKeys keys = readNvmeKeys(in);
@@ -98,7 +98,7 @@ final class SealedCodec {
         }
     }
 
-    static void writeHosts(ByteBuf out, Collection<HostRecord> hosts) {
+    public static void writeHosts(ByteBuf out, Collection<HostRecord> hosts) {
         List<HostRecord> some = hosts.stream().filter(h -> h.sealed().isPresent()).toList();
         out.writeInt(some.size());
         for (HostRecord host : some) {
@@ -108,7 +108,7 @@ final class SealedCodec {
     }
 
     /** Adds the CHAP secrets to {@code hosts}. */
-    static void readHosts(ByteBuf in, Map<String, HostRecord> hosts) {
+    public static void readHosts(ByteBuf in, Map<String, HostRecord> hosts) {
         for (int i = Fields.readStateCount(in, HOST_BYTES_MIN); i > 0; i--) {
             String name = Fields.readText(in);
             SealedChap chap = readChap(in);
@@ -120,7 +120,7 @@ final class SealedCodec {
         }
     }
 
-    static void writeVolumes(ByteBuf out, Collection<VolumeRecord> volumes) {
+    public static void writeVolumes(ByteBuf out, Collection<VolumeRecord> volumes) {
         List<VolumeRecord> some = volumes.stream().filter(v -> v.key().isPresent()).toList();
         out.writeInt(some.size());
         for (VolumeRecord volume : some) {
@@ -129,7 +129,7 @@ final class SealedCodec {
     }
 
     /** Adds the keys to {@code volumes}. */
-    static void readVolumes(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
+    public static void readVolumes(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
         for (int i = Fields.readStateCount(in, VOLUME_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             Sealed key = read(in);

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.VolumeCommand.AgeTrash;
@@ -31,7 +31,7 @@ import java.util.TreeSet;
  *   text; LUN, 4; the same of host groups
  * </pre>
  */
-final class TraitsCodec {
+public final class TraitsCodec {
     private static final int TRAITS_BYTES_MIN = 13;
     private static final int LABEL_BYTES_MIN = 4;
     private static final int KEY_BYTES_MIN = 2;
@@ -46,11 +46,11 @@ final class TraitsCodec {
 
     private TraitsCodec() {}
 
-    static void writeTrash(ByteBuf out, Duration time) {
+    public static void writeTrash(ByteBuf out, Duration time) {
         out.writeLong(time.toMillis());
     }
 
-    static Duration readTrash(ByteBuf in) {
+    public static Duration readTrash(ByteBuf in) {
         return Duration.ofMillis(readTrashMillis(in));
     }
 
@@ -63,7 +63,7 @@ final class TraitsCodec {
     }
 
     /** Their count 4; of each: volume, expected millis, expected and new time left, 8 each. */
-    static void writeAged(ByteBuf out, List<AgeTrash.Part> parts) {
+    public static void writeAged(ByteBuf out, List<AgeTrash.Part> parts) {
         out.writeInt(parts.size());
         for (AgeTrash.Part part : parts) {
             out.writeLong(part.volume().value())
@@ -73,7 +73,7 @@ final class TraitsCodec {
         }
     }
 
-    static List<AgeTrash.Part> readAged(ByteBuf in) {
+    public static List<AgeTrash.Part> readAged(ByteBuf in) {
         List<AgeTrash.Part> parts = new ArrayList<>();
         for (int i = Wire.readCount(in, AgeTrash.VOLUMES_MAX, AGED_BYTES); i > 0; i--) {
             parts.add(
@@ -86,7 +86,7 @@ final class TraitsCodec {
         return parts;
     }
 
-    static void writeLabels(ByteBuf out, SortedMap<String, String> labels) {
+    public static void writeLabels(ByteBuf out, SortedMap<String, String> labels) {
         out.writeInt(labels.size());
         labels.forEach((key, value) -> {
             Fields.writeText(out, key);
@@ -94,7 +94,7 @@ final class TraitsCodec {
         });
     }
 
-    static SortedMap<String, String> readLabels(ByteBuf in) {
+    public static SortedMap<String, String> readLabels(ByteBuf in) {
         TreeMap<String, String> labels = new TreeMap<>();
         for (int i = Wire.readCount(in, LABELS_MAX, LABEL_BYTES_MIN); i > 0; i--) {
             String key = Fields.readText(in);
@@ -105,12 +105,12 @@ final class TraitsCodec {
         return labels;
     }
 
-    static void writeKeys(ByteBuf out, SortedSet<String> keys) {
+    public static void writeKeys(ByteBuf out, SortedSet<String> keys) {
         out.writeInt(keys.size());
         keys.forEach(key -> Fields.writeText(out, key));
     }
 
-    static SortedSet<String> readKeys(ByteBuf in) {
+    public static SortedSet<String> readKeys(ByteBuf in) {
         TreeSet<String> keys = new TreeSet<>();
         for (int i = Wire.readCount(in, LABELS_MAX, KEY_BYTES_MIN); i > 0; i--) {
             Fields.addNew(keys, Fields.readText(in));
@@ -119,7 +119,7 @@ final class TraitsCodec {
     }
 
     /** Volumes whose durability is replicated: their count 4, and each 8. */
-    static void writeReplicated(ByteBuf out, Collection<VolumeRecord> volumes) {
+    public static void writeReplicated(ByteBuf out, Collection<VolumeRecord> volumes) {
         List<VolumeRecord> some =
                 volumes.stream()
                         .filter(v -> v.traits().durability() == Durability.REPLICATED)
@@ -128,7 +128,7 @@ final class TraitsCodec {
         some.forEach(volume -> out.writeLong(volume.id().value()));
     }
 
-    static void readReplicated(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
+    public static void readReplicated(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
         for (int i = Fields.readStateCount(in, Long.BYTES); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             VolumeRecord volume = volumes.get(id);
@@ -143,7 +143,7 @@ final class TraitsCodec {
         return traits.labels().isEmpty() && traits.trashed().isEmpty();
     }
 
-    static void write(ByteBuf out, Collection<VolumeRecord> volumes) {
+    public static void write(ByteBuf out, Collection<VolumeRecord> volumes) {
         List<VolumeRecord> some = volumes.stream().filter(v -> !isPlain(v.traits())).toList();
         out.writeInt(some.size());
         for (VolumeRecord volume : some) {
@@ -183,7 +183,7 @@ final class TraitsCodec {
     }
 
     /** Adds the traits to {@code volumes}. */
-    static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
+    public static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
         for (int i = Fields.readStateCount(in, TRAITS_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             VolumeRecord volume = volumes.get(id);

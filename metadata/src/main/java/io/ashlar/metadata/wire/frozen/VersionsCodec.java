@@ -2,7 +2,7 @@ package io.ashlar.metadata.wire.frozen;
 
 import io.ashlar.common.Build;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Wire;
+import io.ashlar.common.data.Wire;
 import io.ashlar.metadata.cluster.Versions;
 import io.netty.buffer.ByteBuf;
 import java.util.TreeMap;
@@ -15,21 +15,21 @@ import java.util.TreeMap;
  * build: software, text; oldest format version, 4; newest, 4
  * </pre>
  */
-final class VersionsCodec {
+public final class VersionsCodec {
     private static final int NODE_BYTES_MIN = 12;
 
     private VersionsCodec() {}
 
-    static void writeBuild(ByteBuf out, Build build) {
+    public static void writeBuild(ByteBuf out, Build build) {
         Fields.writeText(out, build.software());
         out.writeInt(build.oldestFormat()).writeInt(build.newestFormat());
     }
 
-    static Build readBuild(ByteBuf in) {
+    public static Build readBuild(ByteBuf in) {
         return new Build(Fields.readText(in), Wire.readInt(in), Wire.readInt(in));
     }
 
-    static void write(ByteBuf out, Versions versions) {
+    public static void write(ByteBuf out, Versions versions) {
         out.writeInt(versions.active()).writeInt(versions.builds().size());
         versions.builds()
                 .forEach((node, build) -> {
@@ -38,11 +38,11 @@ final class VersionsCodec {
                 });
     }
 
-    static Versions read(ByteBuf in) {
+    public static Versions read(ByteBuf in) {
         int active = Wire.readInt(in);
         TreeMap<NodeId, Build> builds = new TreeMap<>();
         for (int i = Fields.readStateCount(in, NODE_BYTES_MIN); i > 0; i--) {
-            ControlStateCodec.putNew(builds, Fields.readNode(in), readBuild(in));
+            Fields.putNew(builds, Fields.readNode(in), readBuild(in));
         }
         return new Versions(active, builds);
     }

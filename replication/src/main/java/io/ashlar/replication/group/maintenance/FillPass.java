@@ -1,8 +1,8 @@
 package io.ashlar.replication.group.maintenance;
 
 import io.ashlar.common.BlockRange;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.backups.ExternalBase;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.volumes.VolumeRecord;

@@ -3,7 +3,7 @@ package io.ashlar.replication.group.primary;
 import io.ashlar.chunkstore.BlockCipher;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.CompareMark;
+import io.ashlar.common.data.CompareMark;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.group.replica.PartBlocks;

@@ -1,9 +1,9 @@
 package io.ashlar.replication.group.replica;
 
 import io.ashlar.common.BlockRange;
-import io.ashlar.common.Payload;
-import io.ashlar.common.Wire;
-import io.ashlar.common.WireFormatException;
+import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.wire.Codec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -3,8 +3,8 @@ package io.ashlar.replication.group.replica;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Payload;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.wire.RequestMessage;
 

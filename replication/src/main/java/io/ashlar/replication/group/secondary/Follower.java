@@ -414,7 +414,7 @@ public final class Follower {
                     Blocks blocks =
                             result instanceof ReadResult.Ok(Blocks intact)
                                     ? intact
-                                    : Blocks.checksummed(io.ashlar.common.Payload.EMPTY);
+                                    : Blocks.checksummed(io.ashlar.common.data.Payload.EMPTY);
                     answer(
                             from,
                             fetch.epoch(),

@@ -14,7 +14,6 @@ import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules.Rule;
-import io.ashlar.replication.group.primary.ReadLeases;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.LayerMaps;
 import io.ashlar.replication.group.replica.PartBlocks;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves reads from a secondary's own store while it holds a read lease from its primary (see
- * {@link ReadLeases}). The secondary then has every acknowledged write, so a block without an
+ * {@code ReadLeases}). The secondary then has every acknowledged write, so a block without an
  * uncommitted entry contains the last acknowledged write. All other reads are forwarded to the
  * primary: blocks that are being written, are corrupt, or come from an older layer that has no
  * {@link LayerMaps map} yet. Owned by the group's shard.

@@ -1,0 +1,50 @@
+package io.ashlar.benchmarks.tools;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Names the commit that a source tree has. */
+public final class SourceTree {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final String DIRTY = "-dirty";
+    private static final String NO_COMMIT = "the build in ";
+
+    private SourceTree() {}
+
+    /** The tree's version. Changes to the page that the benchmark writes do not make it dirty. */
+    public static String version(Workplace place, Path tree) {
+        if (!Files.exists(tree.resolve(".git"))) {
+            return NO_COMMIT + tree.getFileName();
+        }
+        String changes = git(place, tree, "status", "--porcelain", "--", ":!docs/figures.md");
+        return "commit "
+                + git(place, tree, "rev-parse", "--short=8", "HEAD")
+                + (changes.isEmpty() ? "" : DIRTY);
+    }
+
+    public static boolean isPublishable(String version) {
+        return !version.contains(DIRTY) && !version.startsWith(NO_COMMIT);
+    }
+
+    /**
+     * @param version of any store
+     * @throws BenchmarkException if that version is not reproducible
+     */
+    public static void checkPublishable(String version) {
+        if (!isPublishable(version)) {
+            throw new BenchmarkException(
+                    "--publish needs a committed build, not "
+                            + version
+                            + "; commit what 'git status' lists, and measure without --add");
+        }
+    }
+
+    private static String git(Workplace place, Path tree, String... arguments) {
+        List<String> command = new ArrayList<>(List.of("git", "-C", tree.toString()));
+        command.addAll(List.of(arguments));
+        return place.run(LIMIT, command).strip();
+    }
+}

@@ -1,0 +1,139 @@
+package io.ashlar.cli.client;
+
+import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.common.Yaml;
+import io.ashlar.common.ByteSize;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Stack;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** The options of every command that calls the API. */
+public final class Connection {
+    public enum Output {
+        table,
+        json,
+        yaml
+    }
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Option(
+            names = "--api",
+            paramLabel = "URL",
+            description =
+                    "Nodes to connect to, separated by commas. Default: $ASHLAR_API, else those"
+                            + " of 'ashlar login', the development cluster or this machine's node.")
+    private String api = "";
+
+    @Option(
+            names = "--local",
+            paramLabel = "CONFIG",
+            arity = "0..1",
+            fallbackValue = NodeFile.DEFAULT_PATH,
+            preprocessor = OnlyAttached.class,
+            description = "Use this machine's node and its admin token, which needs root.")
+    private @Nullable Path local;
+
+    /** Takes a value only as {@code --local=CONFIG}, so that a following name is not mistaken. */
+    static final class OnlyAttached implements IParameterPreprocessor {
+        @Override
+        public boolean preprocess(
+                Stack<String> arguments,
+                CommandSpec command,
+                ArgSpec option,
+                Map<String, Object> info) {
+            if (" ".equals(info.get("separator"))) {
+                arguments.push(NodeFile.DEFAULT_PATH);
+            }
+            return false;
+        }
+    }
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "Output format: table (default), json or yaml.")
+    private Output output = Output.table;
+
+    public ClusterClient client() {
+        if (local == null) {
+            return Target.client(api);
+        }
+        if (!api.isEmpty()) {
+            throw usage("--local and --api exclude each other; leave one out");
+        }
+        return Target.local(local);
+    }
+
+    public boolean isForPeople() {
+        return output == Output.table;
+    }
+
+    public Output output() {
+        return output;
+    }
+
+    public PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    public PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+
+    public void warn(String warning) {
+        PrintWriter err = err();
+        err.println("ashlar: warning: " + warning);
+        err.flush();
+    }
+
+    public ParameterException usage(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+
+    /** Prints the response as JSON or YAML, or the caller's text. */
+    public void print(JsonNode json, Supplier<String> forPeople) {
+        out().print(
+                        switch (output) {
+                            case table -> forPeople.get();
+                            case json -> ClusterClient.pretty(json) + "\n";
+                            case yaml -> Yaml.of(json);
+                        });
+        out().flush();
+    }
+
+    public long seconds(String text) {
+        if (TimeSpan.isAmbiguous(text)) {
+            throw usage(
+                    "'" + text + "' could mean minutes or months; write for example 1min or 30d");
+        }
+        return TimeSpan.seconds(text)
+                .orElseThrow(() ->
+                        usage(
+                                "'"
+                                        + text
+                                        + "' is not a time; write for example 90s, 10min, 2h or 1d"));
+    }
+
+    public @Nullable Long bytes(@Nullable String text) {
+        try {
+            return text == null ? null : ByteSize.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+
+}

@@ -1,0 +1,153 @@
+package io.ashlar.cli.export;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.RetryingClient;
+import io.ashlar.cli.client.SnapshotName;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.text.Progress;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** Copies a snapshot's data to a sink in order, with several reads in flight. */
+final class SnapshotReader {
+    private static final int PIECE_BYTES = Sizes.PAYLOAD_BYTES_MAX;
+    private static final int PIECES = 8;
+
+    /** The shortest run of zero blocks that is passed on as zeros instead of data. */
+    private static final int ZEROS_MIN = 16;
+
+    private record Piece(long offset, long length, Future<Optional<Payload>> data) {}
+
+    private final RetryingClient client;
+    private final SnapshotName snapshot;
+    private final ExportSink sink;
+    private final Progress progress;
+
+    /** Lets a node write one audit entry for all reads. */
+    private final UUID export = UUID.randomUUID();
+
+    SnapshotReader(
+            RetryingClient client, SnapshotName snapshot, ExportSink sink, Progress progress) {
+        this.client = client;
+        this.snapshot = snapshot;
+        this.sink = sink;
+        this.progress = progress;
+    }
+
+    /**
+     * @param from the base snapshot of an increment; null for all data
+     * @param offset where to start
+     */
+    void run(@Nullable String from, long offset) throws IOException {
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        try {
+            Deque<Piece> ahead = new ArrayDeque<>();
+            ExtentPages extents = new ExtentPages(client, snapshot, from, offset);
+            while (extents.hasNext()) {
+                Schemas.Extent extent = extents.next();
+                boolean isZero = extent.kind().equals("zero");
+                long end = extent.offset() + extent.length();
+                for (long at = extent.offset(); at < end; ) {
+                    long next = isZero ? end : Math.min(end, (at / PIECE_BYTES + 1) * PIECE_BYTES);
+                    ahead.add(
+                            new Piece(at, next - at, threads.submit(read(at, next - at, isZero))));
+                    if (ahead.size() >= PIECES) {
+                        take(ahead.remove());
+                    }
+                    at = next;
+                }
+            }
+            while (!ahead.isEmpty()) {
+                take(ahead.remove());
+            }
+            sink.finish();
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private Callable<Optional<Payload>> read(long offset, long length, boolean isZero) {
+        return isZero
+                ? Optional::empty
+                : () ->
+                        client.read(
+                                snapshot.path()
+                                        + "/data?offset="
+                                        + offset
+                                        + "&length="
+                                        + length
+                                        + "&export="
+                                        + export);
+    }
+
+    private void take(Piece piece) throws IOException {
+        Payload data = await(piece.data()).orElse(null);
+        if (data == null) {
+            sink.zeros(piece.offset(), piece.length());
+        } else if (data.length() != piece.length()) {
+            throw CliException.failed(
+                    "%s has %s bytes at %s, not %s; it must have changed; start over"
+                            .formatted(snapshot, data.length(), piece.offset(), piece.length()));
+        } else {
+            give(piece.offset(), data);
+        }
+        progress.at(piece.offset() + piece.length(), data == null ? 0 : piece.length());
+    }
+
+    /** Passes data to the sink, with long runs of zero blocks as zeros. */
+    private void give(long offset, Payload data) throws IOException {
+        int blocks = data.length() / Sizes.BLOCK_BYTES;
+        int given = 0;
+        int zeros = 0;
+        for (int block = 0; block <= blocks; block++) {
+            boolean isZero =
+                    block < blocks
+                            && data.slice(block * Sizes.BLOCK_BYTES, Sizes.BLOCK_BYTES).isZero();
+            if (isZero) {
+                zeros++;
+                continue;
+            }
+            if (zeros >= ZEROS_MIN) {
+                giveData(offset, data, given, block - zeros);
+                sink.zeros(
+                        offset + (long) (block - zeros) * Sizes.BLOCK_BYTES,
+                        (long) zeros * Sizes.BLOCK_BYTES);
+                given = block;
+            }
+            zeros = 0;
+        }
+        giveData(offset, data, given, blocks);
+    }
+
+    private void giveData(long offset, Payload data, int from, int to) throws IOException {
+        if (from < to) {
+            int at = from * Sizes.BLOCK_BYTES;
+            sink.data(offset + at, data.slice(at, (to - from) * Sizes.BLOCK_BYTES));
+        }
+    }
+
+    private static Optional<Payload> await(Future<Optional<Payload>> data) throws IOException {
+        try {
+            return data.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof CliException cause) {
+                throw cause;
+            }
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.ashlar.cli.text;
+
+import io.ashlar.api.Schemas;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Jobs in words. */
+public final class JobText {
+private JobText() {}
+
+    /** One line about a job, for the cluster's status. */
+    public static String line(Schemas.Job job) {
+        return job.id()
+                + ": "
+                + what(job)
+                + ", "
+                + job.state().toLowerCase(Locale.ROOT)
+                + ", "
+                + progress(job)
+                + (job.note() == null ? "" : "; " + job.note())
+                + "\n";
+    }
+
+    public static String what(Schemas.Job job) {
+        String kind = job.kind().toLowerCase(Locale.ROOT);
+        if (job.node() != null) {
+            return kind + " of node " + job.node();
+        }
+        if (job.pool() != null) {
+            return "move of volume " + job.volume() + " to pool " + job.pool();
+        }
+        if (job.deep() == null) {
+            return job.volume() == null ? kind : kind + " of volume " + job.volume();
+        }
+        return (job.deep() ? "deep " : "light ")
+                + kind
+                + " of "
+                + (job.volume() == null ? "all volumes" : "volume " + job.volume());
+    }
+
+    public static String progress(Schemas.Job job) {
+        return job.done() + " of " + job.total() + " " + job.unit();
+    }
+
+
+    public static String or(@Nullable String text, String other) {
+        return Objects.requireNonNullElse(text, other);
+    }
+
+
+}

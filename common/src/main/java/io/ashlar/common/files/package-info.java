@@ -1,0 +1,5 @@
+/** Reading and writing local files. */
+@NullMarked
+package io.ashlar.common.files;
+
+import org.jspecify.annotations.NullMarked;

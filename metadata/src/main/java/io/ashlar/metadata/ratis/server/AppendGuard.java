@@ -1,0 +1,89 @@
+package io.ashlar.metadata.ratis.server;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ensures that a follower acknowledges only entries that are durable in its log. Ratis 3.3.0
+ * acknowledges more in two known cases:
+ *
+ * <ul>
+ *   <li>It treats an append as a duplicate of one in flight if both start at the same entry, even
+ *       if the second is longer, and acknowledges the longer one without writing it.
+ *       (RatisProperties turns that option off; this class is a second safeguard.)
+ *   <li>Without that option it acknowledges an append whose entries are all in memory, although
+ *       their first append may still be waiting for its fsync.
+ * </ul>
+ *
+ * <p>The leader counts such a reply towards the majority. A committed command could then be lost
+ * with one node, and the follower would never catch up. This class turns a false acknowledgement
+ * into an inconsistency reply, which makes the leader resend the entries.
+ */
+final class AppendGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(AppendGuard.class);
+
+    private final RaftServer server;
+
+    AppendGuard(RaftServer server) {
+        this.server = server;
+    }
+
+    /** Checks the reply to an append, which may be a value or a future. */
+    @Nullable Object check(AppendEntriesRequestProto request, @Nullable Object result) {
+        return switch (result) {
+            case CompletableFuture<?> answer ->
+                    answer.thenApply(reply -> check(request, (AppendEntriesReplyProto) reply));
+            case AppendEntriesReplyProto reply -> check(request, reply);
+            case null, default -> result;
+        };
+    }
+
+    private AppendEntriesReplyProto check(
+            AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+        if (reply.getResult() != AppendResult.SUCCESS || request.getEntriesCount() == 0) {
+            return reply;
+        }
+        LogEntryProto last = request.getEntries(request.getEntriesCount() - 1);
+        RaftLog log = log(request);
+        if (holds(log, TermIndex.valueOf(last.getTerm(), last.getIndex()))) {
+            return reply;
+        }
+        long nextIndex = Math.min(log.getNextIndex(), log.getFlushIndex() + 1);
+        LOG.debug(
+                "the log holds entries before {} only, not up to {} as it was to be confirmed",
+                nextIndex,
+                last.getIndex());
+        return reply.toBuilder()
+                .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
+                .setResult(AppendResult.INCONSISTENCY)
+                .setNextIndex(nextIndex)
+                .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
+                .build();
+    }
+
+    /** Entries covered by a snapshot may already be purged. */
+    private static boolean holds(RaftLog log, TermIndex last) {
+        return last.getIndex() <= log.getSnapshotIndex()
+                || (last.getIndex() <= log.getFlushIndex() && log.contains(last));
+    }
+
+    private RaftLog log(AppendEntriesRequestProto request) {
+        try {
+            return GuardedServer.division(server, request.getServerRequest().getRaftGroupId())
+                    .getRaftLog();
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package io.ashlar.metadata.ratis.server;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.LifeCycle;
+
+/**
+ * Sends a follower each new commit index immediately, in a heartbeat. Ratis 3.3 sends it only with
+ * the next entry, and so appends an entry of its own after each commit. That cost every command a
+ * second fsync on all nodes, and a request through a follower waited for both (ADR 1).
+ *
+ * <p>A follower applies only entries that are both durable there and committed, however it learns
+ * the commit index. Two events advance that bound, and each wakes this appender: an entry that the
+ * follower has acknowledged is committed ({@link Appenders#onCommitted}), or the follower
+ * acknowledges an entry that was committed without it.
+ *
+ * <p>A read waits for the reply to a request sent after it. Ratis triggers that heartbeat with a
+ * flag, which any outgoing request clears, even one built earlier, so a read right after a commit
+ * waited for the next regular heartbeat. This class remembers the call id instead.
+ */
+final class PromptAppender extends GrpcLogAppender {
+    private final Appenders appenders;
+
+    /** The newest commit index sent to the follower. Used by the appender's own thread. */
+    private long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
+
+    /** A read waits for the answer to a request with this number or a later one. */
+    private final AtomicLong awaitedCall = new AtomicLong(-1);
+
+    PromptAppender(
+            RaftServer.Division server,
+            LeaderState leaderState,
+            FollowerInfo follower,
+            Appenders appenders) {
+        super(server, new ObservedState(leaderState, appenders.lead()), follower);
+        this.appenders = appenders;
+    }
+
+    @Override
+    public void start() {
+        appenders.add(this);
+        super.start();
+    }
+
+    @Override
+    public CompletableFuture<LifeCycle.State> stopAsync() {
+        appenders.remove(this);
+        return super.stopAsync();
+    }
+
+    /**
+     * Wraps the leader's state, and also passes every reply to the pending leadership
+     * confirmations.
+     */
+    private record ObservedState(LeaderState state, LeadershipCheck lead) implements LeaderState {
+        @Override
+        public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
+            lead.onReply(appender, reply);
+            state.onAppendEntriesReply(appender, reply);
+        }
+
+        @Override
+        public void restart(LogAppender appender) {
+            state.restart(appender);
+        }
+
+        @Override
+        public AppendEntriesRequestProto newAppendEntriesRequestProto(
+                FollowerInfo follower,
+                List<LogEntryProto> entries,
+                TermIndex previous,
+                long callId) {
+            return state.newAppendEntriesRequestProto(follower, entries, previous, callId);
+        }
+
+        @Override
+        public void checkHealth(FollowerInfo follower) {
+            state.checkHealth(follower);
+        }
+
+        @Override
+        public boolean onFollowerTerm(FollowerInfo follower, long followerTerm) {
+            return state.onFollowerTerm(follower, followerTerm);
+        }
+
+        /**
+         * A join waits for the follower's match index, which only a reply to entries reports. If
+         * the follower has all entries from an earlier attempt, the join would block every
+         * configuration change until the next command. What it has committed matches.
+         */
+        @Override
+        public void onFollowerCommitIndex(FollowerInfo follower, long commitIndex) {
+            if (state.isFollowerBootstrapping(follower)
+                    && follower.updateMatchIndex(
+                            Math.min(commitIndex, follower.getNextIndex() - 1))) {
+                state.onFollowerSuccessAppendEntries(follower);
+            }
+            state.onFollowerCommitIndex(follower, commitIndex);
+        }
+
+        @Override
+        public void onFollowerSuccessAppendEntries(FollowerInfo follower) {
+            state.onFollowerSuccessAppendEntries(follower);
+        }
+
+        @Override
+        public boolean isFollowerBootstrapping(FollowerInfo follower) {
+            return state.isFollowerBootstrapping(follower);
+        }
+    }
+
+    /** Up to where the follower can apply, as far as this leader knows. */
+    private long committedThere() {
+        return Math.min(getRaftLog().getLastCommittedIndex(), getFollower().getMatchIndex());
+    }
+
+    /** While entries are in flight a heartbeat adds nothing; their reply wakes this appender. */
+    private boolean hasNewCommit() {
+        return committedThere() > sentCommitIndex && !hasPendingDataRequests();
+    }
+
+    /** Called only by {@link LeadershipCheck}, for the first call id whose reply counts. */
+    @Override
+    public long getCallId() {
+        long next = super.getCallId();
+        awaitedCall.accumulateAndGet(next, Math::max);
+        notifyLogAppender();
+        return next;
+    }
+
+    private boolean isAwaited() {
+        return awaitedCall.get() >= super.getCallId();
+    }
+
+    @Override
+    public boolean shouldSendAppendEntries() {
+        return hasNewCommit() || isAwaited() || super.shouldSendAppendEntries();
+    }
+
+    @Override
+    public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+            throws RaftLogIOException {
+        boolean hasNewCommit = hasNewCommit();
+        if (hasNewCommit) {
+            sentCommitIndex =
+                    committedThere(); // once per commit, or heartbeats would starve the entries
+        }
+        boolean isAwaited = awaitedCall.get() >= callId;
+        return super.newAppendEntriesRequest(callId, heartbeat || hasNewCommit || isAwaited);
+    }
+}

@@ -1,0 +1,532 @@
+package io.ashlar.replication.service;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.common.Clock;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.Shard;
+import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.ExternalImages;
+import io.ashlar.replication.GroupStatus;
+import io.ashlar.replication.LocalRead;
+import io.ashlar.replication.MessageFamily;
+import io.ashlar.replication.MoveOutcome;
+import io.ashlar.replication.PeerMessage;
+import io.ashlar.replication.PeerTransport;
+import io.ashlar.replication.PeerTransport.Lane;
+import io.ashlar.replication.PgReply;
+import io.ashlar.replication.PgRequest;
+import io.ashlar.replication.PgRules;
+import io.ashlar.replication.ReplicationCounters;
+import io.ashlar.replication.ReplicationSettings;
+import io.ashlar.replication.RequestAdmission;
+import io.ashlar.replication.ScrubHistory;
+import io.ashlar.replication.ScrubSettings;
+import io.ashlar.replication.ScrubStatus;
+import io.ashlar.replication.VolumeCiphers;
+import io.ashlar.replication.client.GroupClients;
+import io.ashlar.replication.group.PlacementGroup;
+import io.ashlar.replication.group.primary.RequestOrigin;
+import io.ashlar.replication.group.shared.CopyBudget;
+import io.ashlar.replication.group.shared.GroupEnvironment;
+import io.ashlar.replication.group.shared.HandOvers;
+import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
+import io.ashlar.replication.group.shared.LearnShare;
+import io.ashlar.replication.group.shared.ReconcileBudget;
+import io.ashlar.replication.group.shared.ScrubBudget;
+import io.ashlar.replication.group.shared.Turns;
+import io.ashlar.replication.group.shared.VolumeChanges;
+import io.ashlar.replication.latency.LatencyMonitor;
+import io.ashlar.replication.lease.Leases;
+import io.ashlar.replication.lease.LinkWatch;
+import io.ashlar.replication.local.LocalDevices;
+import io.ashlar.replication.local.LocalGroups;
+import io.ashlar.replication.wire.ForwardMessage.PrepareByReference;
+import io.ashlar.replication.wire.GroupMessage;
+import io.ashlar.replication.wire.LeaseMessage;
+import io.ashlar.replication.wire.RequestMessage;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replication layer of one process. It wires the {@link LocalGroups} to the transport,
+ * maintains the leases, and routes owners' requests to any group of the cluster.
+ *
+ * <p>The constructor registers with the transport. Start the transport next, then call {@link
+ * #start}.
+ */
+public final class ReplicationNode implements BlockGroups {
+    private static final int MERGES_PER_DEVICE_MAX = 2;
+    private static final int FILLS_PER_SOURCE_MAX = 4;
+
+    private record ConfigIndex(ControlState of, long index) {}
+
+    private final GroupEnvironment environment;
+    private final LocalDevices devices;
+    private final LocalGroups groups;
+    private final Shard firstShard;
+    private final Shard livenessShard;
+    private final GroupClients clients;
+    private final RequestAdmission admission;
+    private final Leases leases;
+    private final LinkWatch links;
+    private final LatencyMonitor latencies;
+    private final ReplicationCounters counters = new ReplicationCounters();
+    private final List<Runnable> watches = new ArrayList<>();
+    private volatile @Nullable ConfigIndex newestConfig;
+    private volatile boolean stopped;
+
+    /**
+     * @param ciphers of encrypted volumes
+     * @param shards own the groups and the owners' outstanding requests; at least one
+     * @param livenessShard sends heartbeats; must run nothing that could delay them
+     * @param loader loads a group's log and state from its device. A task may block on a hung disk,
+     *     and must not delay other tasks
+     * @param fatal called with the reason when this process cannot continue safely; must terminate
+     *     the process
+     */
+    public ReplicationNode(
+            Clock clock,
+            ReplicationSettings settings,
+            ScrubSettings scrub,
+            PgRules rules,
+            PeerTransport transport,
+            MetadataClient metadata,
+            VolumeCiphers ciphers,
+            ExternalImages images,
+            List<ChunkDevice> devices,
+            List<Shard> shards,
+            Shard livenessShard,
+            Executor loader,
+            Consumer<String> fatal) {
+        this.devices =
+                new LocalDevices(
+                        transport.self().node(),
+                        rules,
+                        loader,
+                        id -> latencies().slowness().isSlow(id));
+        devices.forEach(this.devices::add);
+        this.firstShard = shards.getFirst();
+        this.livenessShard = livenessShard;
+        this.leases = new Leases(transport.self(), clock, settings, rules);
+        this.admission = new RequestAdmission(transport);
+        this.clients = new GroupClients(shards, transport, metadata.state());
+        this.links = new LinkWatch(transport.self().node(), clock, settings);
+        this.latencies =
+                new LatencyMonitor(
+                        clock,
+                        transport,
+                        metadata,
+                        this.devices.all(),
+                        List.copyOf(shards),
+                        livenessShard,
+                        process -> !leases.isUnresponsive(process, settings.leaseNanos()));
+        this.environment =
+                new GroupEnvironment(
+                        transport.self(),
+                        clock,
+                        settings,
+                        rules,
+                        transport,
+                        metadata,
+                        clients,
+                        ciphers,
+                        leases,
+                        latencies::slowness,
+                        counters,
+                        new HandOvers(settings.handOversMax()),
+                        new ScrubBudget(scrub),
+                        budget(metadata.state().settings()),
+                        new LearnShare(transport.self().node(), settings.learnBytesInFlight()),
+                        new ReconcileBudget(settings.reconcileBytes()),
+                        new VolumeChanges.Cache(),
+                        new Turns<>(MERGES_PER_DEVICE_MAX),
+                        new Turns<>(FILLS_PER_SOURCE_MAX),
+                        images,
+                        clock.nanos(),
+                        fatal);
+        this.groups = new LocalGroups(environment, this.devices, shards);
+        transport.register(Lane.DATA, new GroupFamily());
+        transport.register(Lane.DATA, new RequestFamily());
+        transport.register(Lane.LIVENESS, new LeaseFamily());
+    }
+
+    private static CopyBudget budget(ClusterSettings settings) {
+        return new CopyBudget(settings.copyBytesPerSecondMin(), settings.copyBytesPerSecondMax());
+    }
+
+    /** Starts watching the view, serving requests and sending heartbeats. */
+    public void start() {
+        watches.add(environment.metadata().watch(firstShard, this::onView));
+        watches.addAll(groups.start());
+        watches.addAll(clients.watch(environment.metadata()));
+        livenessShard.execute(this::sendHeartbeats);
+    }
+
+    /** Stops timers and watches, without waiting for requests in flight. */
+    public void stop() {
+        stopped = true;
+        watches.forEach(Runnable::run);
+    }
+
+    public ReplicationCounters counters() {
+        return counters;
+    }
+
+    /** The status of each local group, up to half a second old. */
+    public List<GroupStatus> groups() {
+        return groups.statuses();
+    }
+
+    /**
+     * The scrub status of the groups of which this process is primary; as fresh as {@link #groups}.
+     */
+    public List<ScrubStatus> scrubs() {
+        return groups.scrubs();
+    }
+
+    /**
+     * Sets where a new primary finds a group's earlier scrubs. Call it before {@link #start}.
+     *
+     * @param source must not block
+     */
+    public void useScrubHistory(Function<PgId, Optional<ScrubHistory>> source) {
+        environment.scrub().useHistory(source);
+    }
+
+    /** The catch-up traffic of this process, and its rate limit. */
+    public CopyBudget copies() {
+        return environment.copies();
+    }
+
+    /** The device that holds the local replica of a group, if there is one. */
+    public Optional<ChunkDevice> deviceOf(PgId pg) {
+        return groups.group(pg).map(PlacementGroup::device);
+    }
+
+    /** The working devices as the groups see them, each with its own chunks after a split. */
+    public List<ChunkDevice> devices() {
+        return devices.working();
+    }
+
+    /** Whether a working device is deleting a replica chunk by chunk, which takes a while. */
+    public boolean isDeletingReplicas() {
+        return devices.isDeletingReplicas();
+    }
+
+    /** Adds a device at run time. */
+    public void addDevice(ChunkDevice device) {
+        devices.add(device);
+        groups.onDeviceAdded();
+    }
+
+    /**
+     * Moves the local replica of a group to another of this node's devices. It stays in sync
+     * meanwhile.
+     *
+     * @param done called exactly once, on any thread
+     */
+    public void moveReplica(PgId pg, DeviceId to, Consumer<MoveOutcome> done) {
+        Runnable refuse = () -> done.accept(new MoveOutcome.NotMoved("no such replica or device"));
+        devices.device(to)
+                .ifPresentOrElse(
+                        target -> groups.withGroup(pg, group -> group.moveTo(target, done), refuse),
+                        refuse);
+    }
+
+    /** Ends the move of a group's replica as soon as that is safe. It may still succeed. */
+    public void cancelMove(PgId pg, String reason) {
+        groups.withGroup(pg, group -> group.cancelMove(reason), () -> {});
+    }
+
+    /** The group itself, for the simulation's invariants; use it only on its shard. */
+    public Optional<PlacementGroup> group(PgId pg) {
+        return groups.group(pg);
+    }
+
+    /** Whether a process has answered a heartbeat within twice the grace period. */
+    public boolean isReachable(ProcessId process) {
+        return isReachable(process, 2 * environment.settings().graceNanos());
+    }
+
+    /** The same within a given time. */
+    public boolean isReachable(ProcessId process, long withinNanos) {
+        return process.equals(environment.self()) || !leases.isUnresponsive(process, withinNanos);
+    }
+
+    /** The broken links, and the slow links and nodes, known to this node. */
+    public Links links() {
+        return latencies.slowness().addTo(links.links());
+    }
+
+    /** The detector of slow components, which its caller starts. */
+    public LatencyMonitor latencies() {
+        return latencies;
+    }
+
+    /** Advances the graceful shutdown. The view shows how far other nodes have taken over. */
+    public void leave(ShutdownStage next) {
+        environment.handOvers().leave(next);
+        livenessShard.execute(this::sendHeartbeat);
+    }
+
+    /** Whether a process has announced its graceful shutdown. */
+    public boolean isLeaving(ProcessId process) {
+        return leases.isLeaving(process);
+    }
+
+    /**
+     * Whether this process reaches too few voters to make failure decisions, or to count as alive.
+     */
+    public boolean isIsolated() {
+        return environment.isIsolated();
+    }
+
+    /**
+     * The last reported free space of the cluster's fullest device, in percent; 0 if a device
+     * accepts no writes. Groups are spread over all devices, so writes fail once any device is
+     * full.
+     */
+    public int freePercent() {
+        return Math.min(devices.freePercent(), leases.freePercent());
+    }
+
+    /** Whether hosts' requests are queueing, so that background work should yield. */
+    public boolean areHostsWaiting() {
+        return environment.copies().yields();
+    }
+
+    @Override
+    public Shard.Cancellable submit(PgRequest request, Shard shard, Consumer<PgReply> done) {
+        if (request instanceof PgRequest.Read read && groups.isSecondary(request.pg())) {
+            LocalRead localRead = new LocalRead(read, clients, shard, done);
+            groups.withGroup(
+                    request.pg(),
+                    group -> group.readLocally(read, localRead::onAnswer),
+                    () -> localRead.onAnswer(Optional.empty()));
+            return localRead;
+        }
+        return clients.submit(request, shard, done);
+    }
+
+    private void onView(ControlState state) {
+        NodeRecord self = state.nodes().get(environment.self().node());
+        environment
+                .copies()
+                .limit(
+                        state.settings().copyBytesPerSecondMin(),
+                        state.settings().copyBytesPerSecondMax(),
+                        self == null ? 1 : self.deviceBytes().size());
+        environment.ciphers().retain(state.volumes().keySet());
+    }
+
+    // ---- leases
+
+    private void sendHeartbeats() {
+        if (stopped) {
+            return;
+        }
+        sendHeartbeat();
+        livenessShard.schedule(environment.settings().heartbeatNanos(), this::sendHeartbeats);
+    }
+
+    private void sendHeartbeat() {
+        Set<NodeId> nodes = environment.metadata().state().nodes().keySet();
+        LeaseMessage.Heartbeat heartbeat =
+                new LeaseMessage.Heartbeat(
+                        environment.clock().nanos(),
+                        environment.isIsolated(),
+                        environment.handOvers().isAt(ShutdownStage.ANNOUNCED),
+                        environment.handOvers().isAt(ShutdownStage.LEAVING_GROUPS),
+                        links.update(nodes));
+        for (NodeId node : nodes) {
+            if (!node.equals(environment.self().node())) {
+                environment.transport().send(Lane.LIVENESS, node, heartbeat);
+            }
+        }
+    }
+
+    private long newestConfigIndex() {
+        ControlState state = environment.metadata().state();
+        ConfigIndex known = newestConfig;
+        if (known == null || known.of != state) {
+            long index = 0;
+            for (PgConfig config : state.placementGroups().values()) {
+                index = Math.max(index, config.index());
+            }
+            known = new ConfigIndex(state, index);
+            newestConfig = known;
+        }
+        return known.index;
+    }
+
+    private final class LeaseFamily implements MessageFamily {
+        @Override
+        public int firstType() {
+            return LeaseMessage.FIRST_TYPE;
+        }
+
+        @Override
+        public int lastType() {
+            return LeaseMessage.LAST_TYPE;
+        }
+
+        @Override
+        public PeerMessage decode(int type, ByteBuf body) {
+            return LeaseMessage.decode(type, body);
+        }
+
+        @Override
+        public void receive(ProcessId from, PeerMessage message) {
+            switch ((LeaseMessage) message) {
+                case LeaseMessage.Heartbeat heartbeat -> {
+                    links.onHeartbeat(from.node(), heartbeat.unreachable());
+                    leases.onHeartbeat(from, heartbeat, newestConfigIndex(), devices.freePercent())
+                            .ifPresent(answer ->
+                                    environment
+                                            .transport()
+                                            .send(Lane.LIVENESS, from.node(), answer));
+                }
+                case LeaseMessage.HeartbeatReply answer -> {
+                    leases.onAnswer(from, answer);
+                    latencies.onHeartbeatReply(from, answer);
+                }
+            }
+        }
+
+        @Override
+        public void connected(ProcessId peer) {}
+
+        @Override
+        public void disconnected(ProcessId peer) {}
+    }
+
+    // ---- messages of groups and owners
+
+    private final class GroupFamily implements MessageFamily {
+        @Override
+        public int firstType() {
+            return GroupMessage.FIRST_TYPE;
+        }
+
+        @Override
+        public int lastType() {
+            return GroupMessage.LAST_TYPE;
+        }
+
+        @Override
+        public PeerMessage decode(int type, ByteBuf body) {
+            return GroupMessage.decode(type, body);
+        }
+
+        @Override
+        public void receive(ProcessId from, PeerMessage message) {
+            groups.deliver(
+                    from,
+                    message instanceof PrepareByReference reference
+                            ? resolve(reference)
+                            : (GroupMessage) message);
+        }
+
+        /**
+         * Expands a reference to a Prepare; returns the reference itself if its request is gone.
+         */
+        private GroupMessage resolve(PrepareByReference reference) {
+            return reference.incarnation() == environment.self().incarnation()
+                            && clients.outstanding(reference.requestId())
+                                    instanceof PgRequest.Write write
+                            && reference.matches(write)
+                    ? reference.with(write)
+                    : reference;
+        }
+
+        @Override
+        public void connected(ProcessId peer) {
+            groups.onConnected(peer);
+        }
+
+        @Override
+        public void disconnected(ProcessId peer) {}
+    }
+
+    private final class RequestFamily implements MessageFamily {
+        @Override
+        public int firstType() {
+            return RequestMessage.FIRST_TYPE;
+        }
+
+        @Override
+        public int lastType() {
+            return RequestMessage.LAST_TYPE;
+        }
+
+        @Override
+        public PeerMessage decode(int type, ByteBuf body) {
+            return RequestMessage.decode(type, body);
+        }
+
+        @Override
+        public void receive(ProcessId from, PeerMessage message) {
+            switch ((RequestMessage) message) {
+                case RequestMessage.GroupRequest request -> onRequest(from, request);
+                case RequestMessage.GroupResponse response -> clients.onResponse(from, response);
+            }
+        }
+
+        private void onRequest(ProcessId from, RequestMessage.GroupRequest request) {
+            Consumer<Optional<PgReply>> answer =
+                    reply ->
+                            environment
+                                    .transport()
+                                    .send(
+                                            Lane.DATA,
+                                            from.node(),
+                                            new RequestMessage.GroupResponse(
+                                                    from.incarnation(),
+                                                    request.requestId(),
+                                                    request.attempt(),
+                                                    reply));
+            admission.submit(
+                    from.node(),
+                    request.request(),
+                    answer,
+                    admitted -> dispatch(from, request, admitted));
+        }
+
+        private void dispatch(
+                ProcessId from,
+                RequestMessage.GroupRequest request,
+                Consumer<Optional<PgReply>> answer) {
+            RequestOrigin origin = new RequestOrigin(from, request.requestId());
+            groups.withGroup(
+                    request.request().pg(),
+                    group ->
+                            group.onRequest(
+                                    request.primaryEpoch(), request.request(), origin, answer),
+                    () -> answer.accept(Optional.empty()));
+        }
+
+        @Override
+        public void connected(ProcessId peer) {
+            clients.onConnected(peer);
+        }
+
+        @Override
+        public void disconnected(ProcessId peer) {}
+    }
+}

@@ -1,0 +1,199 @@
+package io.ashlar.replication.service;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.GroupContents;
+import io.ashlar.chunkstore.LogEntry;
+import io.ashlar.chunkstore.StoreOp;
+import io.ashlar.chunkstore.WriteResult;
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Survey;
+import io.ashlar.replication.group.replica.LearnState;
+import io.ashlar.replication.split.SplitDevice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** Offline access to the replicas on a device, for a recovery. All methods block. */
+public final class StoredReplicas {
+    private static final int PAGE = 4096;
+
+    private final SplitDevice device;
+
+    /** Callbacks, which the waiting thread runs. */
+    private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+
+    public StoredReplicas(ChunkDevice device) {
+        this.device = new SplitDevice(device);
+    }
+
+    /** The end of each group's log, without its layers. */
+    public List<Survey.Replica> logs() {
+        return describe(_ -> List.of());
+    }
+
+    /** Like {@link #logs}, with the layers. This lists every chunk. */
+    public List<Survey.Replica> survey() {
+        return describe(this::layers);
+    }
+
+    private List<Survey.Replica> describe(Function<PgId, List<Survey.Layer>> layers) {
+        List<Survey.Replica> replicas = new ArrayList<>();
+        for (PgId group : new TreeSet<>(device.groups())) {
+            GroupContents contents = device.load(group);
+            List<LogEntry> log = contents.log();
+            replicas.add(
+                    new Survey.Replica(
+                            group,
+                            device.id(),
+                            log.isEmpty() ? 0 : log.getLast().epoch(),
+                            log.isEmpty() ? 0 : log.getLast().sequence(),
+                            contents.committed(),
+                            LearnState.decode(contents.state()) != null,
+                            layers.apply(group),
+                            device.storedGroupCount(group).orElse(0)));
+        }
+        return replicas;
+    }
+
+    private List<Survey.Layer> layers(PgId group) {
+        // Chunks come in the order of their indexes, so the last one of a layer is its highest.
+        Map<ChunkId, Survey.Layer> layers = new TreeMap<>();
+        Optional<ChunkId> after = Optional.empty();
+        while (true) {
+            var page = new CompletableFuture<List<ChunkId>>();
+            device.chunks(group, after, PAGE, tasks::add, page::complete);
+            List<ChunkId> chunks = await(page);
+            for (ChunkId chunk : chunks) {
+                layers.put(
+                        new ChunkId(chunk.volume(), chunk.layer(), 0),
+                        new Survey.Layer(chunk.volume(), chunk.layer(), chunk.index()));
+            }
+            if (chunks.size() < PAGE) {
+                return List.copyOf(layers.values());
+            }
+            after = Optional.of(chunks.getLast());
+        }
+    }
+
+    /**
+     * Adapts the replicas to the state of a recovered cluster, before the node starts in it.
+     *
+     * @throws DeviceException if the device is full or has failed
+     */
+    public void adopt(ControlState state) {
+        device.resumeDeletions(tasks::add);
+        runUntil(() -> !device.isDeleting());
+        for (Survey.Replica replica : logs()) {
+            Pool pool = state.pools().get(replica.group().pool());
+            if (pool != null && replica.groupCount() > pool.pgCount()) {
+                // The recovery did not see this node, nor the split that it has made.
+                write(List.of(new StoreOp.DropGroup(replica.group())));
+            }
+        }
+        // A learner is split first, since it may be promoted in only some of its groups.
+        for (Survey.Replica replica : logs()) {
+            Pool pool = state.pools().get(replica.group().pool());
+            if (pool != null && replica.isLearning()) {
+                var isOpen = new CompletableFuture<Boolean>();
+                device.open(replica.group(), pool.striping(), tasks::add, isOpen::complete);
+                check(await(isOpen));
+            }
+        }
+        promoteLearners(state);
+    }
+
+    /**
+     * Ends the catch-up of each replica that a recovery has made a member, for want of a better
+     * one. Its log names blocks that it lacks, so the log is replaced by an entry that no other
+     * replica has: every learner then compares all chunks.
+     *
+     * @param state in which such a group has had no primary since the recovery
+     */
+    private void promoteLearners(ControlState state) {
+        for (Survey.Replica replica : logs()) {
+            PgId id = replica.group();
+            PgConfig group = state.placementGroups().get(id);
+            if (replica.isLearning()
+                    && group != null
+                    && group.epoch() == state.recovery().epoch()
+                    && group.members().values().stream()
+                            .anyMatch(member -> member.device().equals(device.id()))) {
+                long sequence = Math.max(replica.sequence(), replica.committed()) + 2;
+                // Volume ids are assigned upwards, so this range is of no volume.
+                BlockRange nowhere =
+                        new BlockRange(
+                                new ChunkId(new VolumeId(Long.MAX_VALUE), ChunkId.FIRST_LAYER, 0),
+                                0,
+                                1);
+                write(
+                        List.of(
+                                new StoreOp.ReplaceLog(
+                                        id,
+                                        List.of(
+                                                new LogEntry(
+                                                        group.epoch(),
+                                                        sequence,
+                                                        LogEntry.Kind.FORCE,
+                                                        nowhere))),
+                                new StoreOp.Committed(id, sequence),
+                                new StoreOp.PutState(id, LearnState.encode(null))));
+            }
+        }
+    }
+
+    private void write(List<StoreOp> ops) {
+        var result = new CompletableFuture<WriteResult>();
+        device.write(ops, tasks::add, result::complete);
+        check(await(result) instanceof WriteResult.Durable);
+    }
+
+    private void check(boolean isStored) {
+        if (!isStored) {
+            throw new DeviceException(
+                    "device "
+                            + device.id()
+                            + " is full or has failed; free space on it, and try again");
+        }
+    }
+
+    private <T> T await(CompletableFuture<T> answer) {
+        runUntil(answer::isDone);
+        return answer.join();
+    }
+
+    /** Polls for a failure, because a failed device never calls back. */
+    private void runUntil(BooleanSupplier isDone) {
+        while (!isDone.getAsBoolean()) {
+            Runnable task;
+            try {
+                task = tasks.poll(1, TimeUnit.SECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new DeviceException("interrupted while using device " + device.id(), e);
+            }
+            Optional<String> failure = device.failure();
+            if (task != null) {
+                task.run();
+            } else if (failure.isPresent()) {
+                throw new DeviceException(
+                        "device " + device.id() + " has failed: " + failure.get());
+            }
+        }
+    }
+}

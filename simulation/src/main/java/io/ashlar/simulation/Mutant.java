@@ -1,0 +1,184 @@
+package io.ashlar.simulation;
+
+import io.ashlar.iscsi.rules.SessionRules;
+import io.ashlar.metadata.healing.HealingRules;
+import io.ashlar.replication.PgRules;
+import io.ashlar.volume.VolumeService;
+import io.ashlar.volume.rules.FenceRules;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+
+/**
+ * One deliberate fault, which an invariant or the linearizability check must catch. A cluster that
+ * merely fails to recover does not count.
+ *
+ * @param name names it, on the command line too
+ * @param breaks what it breaks, for the table
+ * @param program the nodes' software
+ * @param scenario the conditions that its rule exists for
+ * @param groups the rules of the placement groups that are kept
+ * @param fences the rules of the volumes that are kept
+ * @param sessions the rules of iSCSI sessions that are kept
+ * @param healing the rules of the control loop that are kept
+ * @param flaw a fault in the models of disk, network or control log
+ * @param frontEnd a faulty decorator of the volume service
+ * @param seedsMax the number of seeds within which it must be caught
+ */
+public record Mutant(
+        String name,
+        String breaks,
+        Program program,
+        Scenario scenario,
+        PgRules groups,
+        FenceRules fences,
+        SessionRules sessions,
+        HealingRules healing,
+        UnaryOperator<Options> flaw,
+        UnaryOperator<VolumeService> frontEnd,
+        int seedsMax) {
+    /** Where the seeds of all mutants begin. */
+    public static final long FIRST_SEED = 5_000;
+
+    /** A rule of the placement groups is off. */
+    public static Mutant of(PgRules.Rule rule, String breaks, Scenario scenario, int seedsMax) {
+        return new Mutant(
+                word(rule),
+                breaks,
+                Program.GROUPS,
+                scenario,
+                PgRules.without(rule),
+                FenceRules.ALL,
+                SessionRules.ALL,
+                HealingRules.ALL,
+                UnaryOperator.identity(),
+                UnaryOperator.identity(),
+                seedsMax);
+    }
+
+    /** A rule of the volumes is off. */
+    public static Mutant of(FenceRules.Rule rule, String breaks, Scenario scenario, int seedsMax) {
+        return new Mutant(
+                word(rule),
+                breaks,
+                Program.VOLUMES,
+                scenario,
+                PgRules.ALL,
+                FenceRules.without(rule),
+                SessionRules.ALL,
+                HealingRules.ALL,
+                UnaryOperator.identity(),
+                UnaryOperator.identity(),
+                seedsMax);
+    }
+
+    /** A rule of iSCSI sessions is off. */
+    public static Mutant of(SessionRules.Rule rule, String breaks, Scenario scenario, int seedsMax) {
+        return new Mutant(
+                word(rule),
+                breaks,
+                Program.VOLUMES,
+                scenario,
+                PgRules.ALL,
+                FenceRules.ALL,
+                SessionRules.without(rule),
+                HealingRules.ALL,
+                UnaryOperator.identity(),
+                UnaryOperator.identity(),
+                seedsMax);
+    }
+
+    /** A rule of the control loop is off. */
+    public static Mutant of(HealingRules.Rule rule, String breaks, Scenario scenario, int seedsMax) {
+        return new Mutant(
+                word(rule),
+                breaks,
+                Program.GROUPS,
+                scenario,
+                PgRules.ALL,
+                FenceRules.ALL,
+                SessionRules.ALL,
+                HealingRules.without(rule),
+                UnaryOperator.identity(),
+                UnaryOperator.identity(),
+                seedsMax);
+    }
+
+    /** A model below the protocols violates its contract. */
+    public static Mutant of(
+            String name,
+            String breaks,
+            UnaryOperator<Options> flaw,
+            Scenario scenario,
+            int seedsMax) {
+        return new Mutant(
+                name,
+                breaks,
+                Program.GROUPS,
+                scenario,
+                PgRules.ALL,
+                FenceRules.ALL,
+                SessionRules.ALL,
+                HealingRules.ALL,
+                flaw,
+                UnaryOperator.identity(),
+                seedsMax);
+    }
+
+    /** A front end misuses the volume service. */
+    public static Mutant ofFrontEnd(
+            String name,
+            String breaks,
+            UnaryOperator<VolumeService> frontEnd,
+            Scenario scenario,
+            int seedsMax) {
+        return new Mutant(
+                name,
+                breaks,
+                Program.VOLUMES,
+                scenario,
+                PgRules.ALL,
+                FenceRules.ALL,
+                SessionRules.ALL,
+                HealingRules.ALL,
+                UnaryOperator.identity(),
+                frontEnd,
+                seedsMax);
+    }
+
+    /** A copy that runs another program. */
+    public Mutant in(Program other) {
+        return new Mutant(
+                name, breaks, other, scenario, groups, fences, sessions, healing, flaw, frontEnd,
+                seedsMax);
+    }
+
+    /** A copy with an additional fault in the models. */
+    public Mutant and(UnaryOperator<Options> other) {
+        return new Mutant(
+                name,
+                breaks,
+                program,
+                scenario,
+                groups,
+                fences,
+                sessions,
+                healing,
+                options -> other.apply(flaw.apply(options)),
+                frontEnd,
+                seedsMax);
+    }
+
+    private static String word(Enum<?> rule) {
+        return rule.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Its run of one seed. */
+    public Run run(long seed) {
+        return new Run(seed, program, scenario, this);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}
