@@ -28,9 +28,9 @@
     <module>volume</module>
     <module>iscsi-frontend</module>
     <module>nvmeof-frontend</module>
-    <module>simulation</module>
     <module>console</module>
     <module>control</module>
+    <module>simulation</module>
     <module>http</module>
     <module>node</module>
     <module>cli</module>

@@ -12,11 +12,12 @@
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-replication</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-volume</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-iscsi-frontend</artifactId></dependency>
+    <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-control</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <properties>
-    <!-- The simulation runs long enough for the optimizing compiler. -->
-    <ashlar.unit.flags>-XX:+UseParallelGC</ashlar.unit.flags>
+    <!-- The simulation runs long enough for the optimizing compiler. SimScheduler needs the other two flags. -->
+    <ashlar.unit.flags>-XX:+UseParallelGC --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</ashlar.unit.flags>
   </properties>
 </project>

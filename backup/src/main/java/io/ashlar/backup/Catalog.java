@@ -4,6 +4,7 @@ import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
+import io.ashlar.common.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,12 +16,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -48,8 +49,9 @@ public final class Catalog {
     private final Repository repository;
     private final ObjectStore store;
     private final RepositoryKey key;
+private final Scheduler scheduler;
 
-    Catalog(Repository repository, ObjectStore store, RepositoryKey key) {
+    Catalog(Repository repository, ObjectStore store, RepositoryKey key, Scheduler scheduler) { this.scheduler = scheduler;
         this.repository = repository;
         this.store = store;
         this.key = key;
@@ -236,31 +238,18 @@ public final class Catalog {
 
     private List<SeriesContents> read(
             List<UUID> ids, Duration patience, Consumer<SeriesContents> onRead) {
-        List<Callable<SeriesContents>> reads = new ArrayList<>();
-        for (UUID id : ids) {
-            reads.add(() -> {
-                SeriesContents contents = SeriesContents.of(repository.series(id));
-                onRead.accept(contents);
-                return contents;
-            });
-        }
-        ExecutorService threads =
-                Executors.newFixedThreadPool(
-                        READS_MAX, Thread.ofPlatform().daemon().name("backup-list-", 1).factory());
-        try {
-            List<SeriesContents> all = new ArrayList<>();
-            for (Future<SeriesContents> read :
-                    threads.invokeAll(reads, patience.toMillis(), TimeUnit.MILLISECONDS)) {
-                all.add(
-                        read.isCancelled()
-                                ? SeriesContents.unreadable(
-                                        ids.get(all.size()),
-                                        StorageException.unavailable(
-                                                "it was not read in time", "try again"))
-                                : Futures.await(read));
-            }
-            return all;
-        } catch (InterruptedException _) {
+        long endNanos = scheduler.nanos() + patience.toNanos();
+ ExecutorService threads = Executors.newFixedThreadPool(READS_MAX, scheduler.platformThreads("backup-list"));
+ try {
+  List<Future<SeriesContents>> reads = new ArrayList<>();
+  for (UUID id : ids) { reads.add(threads.submit(() -> { SeriesContents contents = SeriesContents.of(repository.series(id)); onRead.accept(contents); return contents; })); }
+  List<SeriesContents> all = new ArrayList<>();
+  for (Future<SeriesContents> read : reads) {
+   try { all.add(scheduler.get(read, endNanos - scheduler.nanos())); }
+   catch (ExecutionException _) { all.add(Futures.await(read)); }
+   catch (TimeoutException _) { all.add(SeriesContents.unreadable(ids.get(all.size()), StorageException.unavailable("it was not read in time", "try again"))); }
+  }
+  return all; } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new CancellationException("interrupted");
         } finally {

@@ -4,6 +4,7 @@ import io.ashlar.backup.format.Content;
 import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
+import io.ashlar.common.Scheduler;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;
@@ -19,25 +20,26 @@ public final class Repository implements AutoCloseable {
 
     private final ObjectStore store;
     private final RepositoryKey key;
-    private boolean isNew;
+    private final Scheduler scheduler;
+private boolean isNew;
 
-    private Repository(ObjectStore store, RepositoryKey key) {
+    private Repository(ObjectStore store, RepositoryKey key, Scheduler scheduler) { this.scheduler = scheduler;
         this.store = store;
         this.key = key;
     }
 
     /** Opens an existing repository. Takes ownership of the store. */
     public static Repository open(ObjectStore store, RepositoryKey key) {
-        return open(store, key, false);
-    }
+        return open(store, key, Scheduler.SYSTEM); }
+
+public static Repository open(ObjectStore store, RepositoryKey key, Scheduler scheduler) { return open(store, key, scheduler, false); }
 
     /** Like {@link #open}, but creates the repository if the store has none. */
     public static Repository openOrCreate(ObjectStore store, RepositoryKey key) {
-        return open(store, key, true);
+        return open(store, key, Scheduler.SYSTEM, true);
     }
 
-    private static Repository open(ObjectStore store, RepositoryKey key, boolean mayCreate) {
-        Repository repository = new Repository(store, key);
+    private static Repository open(ObjectStore store, RepositoryKey key, Scheduler scheduler, boolean mayCreate) { Repository repository = new Repository(store, key, scheduler);
         try {
             Content.loadLibrary();
             if (mayCreate && !existsIn(store)) {
@@ -121,7 +123,7 @@ public final class Repository implements AutoCloseable {
     }
 
     public Catalog catalog() {
-        return new Catalog(this, store, key);
+        return new Catalog(this, store, key, scheduler);
     }
 
     /** Removes the traces of a series that has no objects left. */

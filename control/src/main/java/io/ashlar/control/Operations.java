@@ -131,8 +131,7 @@ public final class Operations {
             ControlAccess control,
             LocalNode local,
             Peers peers,
-            PeerClient.Connector connector,
-            Optional<ApiSecurity> security) {
+            PeerClient.Connector connector, Repositories access, Optional<ApiSecurity> security) {
         this.control = control;
         this.local = local;
         this.security = security;
@@ -185,7 +184,7 @@ public final class Operations {
         hostGroups = new HostGroupOperations(control, unmapping, mapper);
         paths = new PathOperations(control, local, peers);
 
-        var access = new Repositories(() -> local.keys().keys());
+        
         repositories = new RepositoryOperations(control, local, peers, keys, access);
         backups = new BackupOperations(control, access);
         policies = new PolicyOperations(control);

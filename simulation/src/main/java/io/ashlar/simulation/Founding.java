@@ -50,8 +50,8 @@ record Founding(
     }
 
     static Founding of(
-            Options options, SimWorld world, SimControlLog log, Collection<SimNode> nodes) {
-        log.applySurely(new ClusterCommand.InitializeCluster(new UUID(1, world.seed())));
+            Options options, int site, SimWorld world, SimControlLog log, Collection<SimNode> nodes) {
+        log.applySurely(new ClusterCommand.InitializeCluster(new UUID(site, world.seed())));
         ClusterSettings settings = ReplicationProgram.healing(world.seed());
         log.applySurely(
                 new JobCommand.ChangeSettings(

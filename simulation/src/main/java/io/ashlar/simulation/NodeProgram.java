@@ -15,6 +15,7 @@ import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimTransport;
 import io.ashlar.volume.FenceCertificate;
 import io.ashlar.volume.HostFencing;
+import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.VolumeSnapshots;
 import java.util.List;
@@ -53,7 +54,10 @@ public interface NodeProgram {
             return Optional.empty();
         }
 
-        /** Hands a volume over to another node, if the program supports that. */
+        /** Present if the program serves volumes. */
+default Optional<VolumeMoves> moves() { return Optional.empty(); }
+
+/** Hands a volume over to another node, if the program supports that. */
         default void move(VolumeId volume, NodeId to) {}
 
         /** The fence certificates that it has left for a volume. */

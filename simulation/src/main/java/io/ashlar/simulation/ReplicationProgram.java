@@ -9,6 +9,7 @@ import io.ashlar.metadata.healing.ControlLoop;
 import io.ashlar.metadata.healing.HealingRules;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.ExternalImages;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationCounters;
 import io.ashlar.replication.ReplicationSettings;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,7 @@ public final class ReplicationProgram implements NodeProgram {
     private final ReplicationSettings settings;
     private final @Nullable HealingRules healing;
     private boolean measuresLatency;
+private BiFunction<SimProcess, SimMetadata, ExternalImages> images = (process, _) -> new SimImages(process);
 
     /** Without a control loop: targets change only by injected commands. */
     public ReplicationProgram(PgRules rules, ReplicationSettings settings) {
@@ -61,7 +64,10 @@ public final class ReplicationProgram implements NodeProgram {
         return this;
     }
 
-    /** A control loop for half of the seeds. */
+    /** Replaces the model of external images. Call before the first node starts. */
+    public ReplicationProgram withImages(BiFunction<SimProcess, SimMetadata, ExternalImages> others) { images = others; return this; }
+
+/** A control loop for half of the seeds. */
     public static boolean heals(long seed) {
         return new SimRandom(seed ^ 0x6C62272EL).chance(0.5);
     }
@@ -139,8 +145,7 @@ public final class ReplicationProgram implements NodeProgram {
                         rules,
                         transport,
                         metadata,
-                        new VolumeCiphers(() -> SimKeys.CLUSTER),
-                        new SimImages(process),
+                        new VolumeCiphers(() -> SimKeys.CLUSTER), images.apply(process, metadata),
                         devices,
                         loops,
                         process.shard("liveness"),

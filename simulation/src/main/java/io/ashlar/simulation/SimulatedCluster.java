@@ -98,8 +98,12 @@ public final class SimulatedCluster
     private boolean isRecovering;
     private boolean isHealing;
 
-    public SimulatedCluster(long seed, Options options, NodeProgram program, boolean tracing) {
-        this.world = new SimWorld(seed, tracing);
+    public SimulatedCluster(long seed, Options options, NodeProgram program, boolean tracing) { this(new SimWorld(seed, tracing), 1, options, program); }
+
+    /**
+     * @param site distinguishes the clusters of one world
+     */
+    public SimulatedCluster(SimWorld world, int site, Options options, NodeProgram program) { this.world = world;
         this.options = options;
         this.program = program;
         this.network = new SimNetwork(world, options.network());
@@ -110,7 +114,7 @@ public final class SimulatedCluster
             NodeId id = new NodeId(i);
             nodes.put(id, new SimNode(this, id, options.cluster().devicesPerNode()));
         }
-        this.founding = Founding.of(options, world, log, nodes.values());
+        this.founding = Founding.of(options, site, world, log, nodes.values());
         this.volumes = founding.volumes();
         this.regions = founding.regions();
         fences.onState(log.newest());
@@ -487,10 +491,13 @@ public final class SimulatedCluster
     }
 
     public SimControlLog log() {
+
         return log;
     }
 
-    public Convergence convergence() {
+    public FaultInjector faults() { return faults; }
+
+public Convergence convergence() {
         return convergence;
     }
 

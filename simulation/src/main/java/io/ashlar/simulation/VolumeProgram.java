@@ -20,6 +20,7 @@ import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimTransport;
 import io.ashlar.volume.FenceCertificate;
 import io.ashlar.volume.HostFencing;
+import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.VolumeSettings;
 import io.ashlar.volume.VolumeSnapshots;
@@ -135,7 +136,10 @@ public final class VolumeProgram implements NodeProgram {
             }
 
             @Override
-            public void move(VolumeId volume, NodeId to) {
+            public Optional<VolumeMoves> moves() { return Optional.of(volumes.moves()); }
+
+@Override
+public void move(VolumeId volume, NodeId to) {
                 volumes.moves()
                         .move(
                                 volume,

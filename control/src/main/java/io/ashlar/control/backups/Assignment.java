@@ -1,6 +1,7 @@
 package io.ashlar.control.backups;
 
 import io.ashlar.backup.Futures;
+import io.ashlar.common.Scheduler;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupPolicy;
@@ -10,7 +11,6 @@ import io.ashlar.metadata.model.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
  * A worker's access to its policy. Every method throws a {@link CancellationException} once the
  * task is no longer this one.
  */
-record Assignment(MetadataClient metadata, String name, long id, BackupTask.Kind kind) {
+record Assignment(MetadataClient metadata, Scheduler scheduler, String name, long id, BackupTask.Kind kind) {
     private static final Duration RETRY = Duration.ofMillis(100);
 
     BackupPolicy policy() {
@@ -62,7 +62,7 @@ record Assignment(MetadataClient metadata, String name, long id, BackupTask.Kind
             if (Futures.await(outcome) instanceof Outcome.Applied) {
                 return;
             }
-            LockSupport.parkNanos(RETRY.toNanos());
+            try { scheduler.sleep(RETRY.toNanos()); } catch (InterruptedException _) { Thread.currentThread().interrupt(); }
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.control.backups;
 
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.Scheduler;
 import io.ashlar.control.contents.SnapshotContents;
 import io.ashlar.control.core.Environment;
 import io.ashlar.control.tasks.Task;
@@ -19,6 +20,7 @@ import java.util.Set;
 public final class BackupWorkers implements AutoCloseable {
     private final ProcessId self;
     private final MetadataClient metadata;
+private final Scheduler scheduler;
     private final TaskSet<Assignment> workers;
 
     public BackupWorkers(
@@ -30,6 +32,7 @@ public final class BackupWorkers implements AutoCloseable {
             TaskRunner tasks) {
         this.self = self;
         this.metadata = metadata;
+this.scheduler = env.clock();
         WorkerContext context = WorkerContext.of(repositories, contents, env);
         workers =
                 new TaskSet<>(
@@ -51,8 +54,7 @@ public final class BackupWorkers implements AutoCloseable {
                     .filter(task -> task.worker().equals(self) && !task.isFailed())
                     .ifPresent(task ->
                             assigned.add(
-                                    new Assignment(
-                                            metadata, policy.name(), task.id(), task.kind())));
+                                    new Assignment(metadata, scheduler, policy.name(), task.id(), task.kind())));
         }
         workers.assign(assigned);
     }

@@ -18,6 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,8 @@ final class BaseImage {
     private final Environment env;
     private final Map<Thread, Long> readsBegun = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Image> image = new AtomicReference<>();
-    private long openedNanos;
+    private final Lock opening = new ReentrantLock();
+private long openedNanos;
     private volatile @Nullable Failure outage;
     private volatile @Nullable Failure damage;
 
@@ -116,7 +119,9 @@ final class BaseImage {
         return new Failure(message, env.nanos());
     }
 
-    private synchronized Image open() {
+    private Image open() { opening.lock(); try { return openLocked(); } finally { opening.unlock(); } }
+
+private Image openLocked() {
         Image open = image.get();
         if (open == null || env.nanos() - openedNanos > PIN_NANOS) {
             close();

@@ -59,7 +59,7 @@ public final class BaseImages implements ExternalImages, AutoCloseable {
             if (!image.hasJustFailed()) {
                 lanes.computeIfAbsent(
                                 new Lane(read.base().source(), read.isForHost()),
-                                BaseImages::executor)
+                                this::executor)
                         .execute(() -> {
                             Result result = image.read(read);
                             shard.execute(() -> done.accept(result));
@@ -72,7 +72,7 @@ public final class BaseImages implements ExternalImages, AutoCloseable {
         shard.execute(() -> done.accept(new Unavailable()));
     }
 
-    private static ExecutorService executor(Lane lane) {
+    private ExecutorService executor(Lane lane) {
         int threads = lane.isForHost ? HOST_THREADS : FILL_THREADS;
         var executor =
                 new ThreadPoolExecutor(
@@ -81,7 +81,7 @@ public final class BaseImages implements ExternalImages, AutoCloseable {
                         IDLE_SECONDS,
                         TimeUnit.SECONDS,
                         new LinkedBlockingQueue<>(QUEUED_MAX),
-                        Repositories.threads("restore"));
+                        env.clock().platformThreads("restore"));
         executor.allowCoreThreadTimeOut(true);
         return executor;
     }

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
@@ -82,7 +81,7 @@ public final class Cleanups {
                             }
                         });
         try {
-            job.task.get(WAIT.toMillis(), TimeUnit.MILLISECONDS);
+            control.env().clock().get(job.task, WAIT.toNanos());
         } catch (TimeoutException _) {
             return RUNNING;
         } catch (InterruptedException _) {
@@ -104,7 +103,7 @@ public final class Cleanups {
         if (job == null || (job.task.isDone() && !job.request.equals(request))) {
             job = new Job(request, new FutureTask<>(work));
             jobs.put(key, job);
-            Repositories.threads("backup-cleanup").newThread(job.task).start();
+            control.env().clock().platformThreads("backup-cleanup").newThread(job.task).start();
         } else if (!job.request.equals(request)) {
             throw ControlException.conflict(
                     "in_use",

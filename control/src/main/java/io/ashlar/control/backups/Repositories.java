@@ -3,8 +3,10 @@ package io.ashlar.control.backups;
 import io.ashlar.backup.Futures;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.format.RepositoryKey;
+import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.backup.store.StoreLocation;
+import io.ashlar.common.Scheduler;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.Secret;
 import io.ashlar.metadata.backups.BackupRepository;
@@ -18,9 +20,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -67,9 +69,14 @@ public final class Repositories {
     }
 
     private final Supplier<ClusterKeys> keys;
+private final BiFunction<StoreLocation, LongConsumer, ObjectStore> stores;
+private final Scheduler scheduler;
     private final Map<String, Integer> calls = new ConcurrentHashMap<>();
 
-    public Repositories(Supplier<ClusterKeys> keys) {
+    /**
+     * @param stores as {@link StoreLocation#open(LongConsumer)}
+     */
+    public Repositories(Supplier<ClusterKeys> keys, BiFunction<StoreLocation, LongConsumer, ObjectStore> stores, Scheduler scheduler) { this.stores = stores; this.scheduler = scheduler;
         this.keys = keys;
     }
 
@@ -128,8 +135,9 @@ public final class Repositories {
      */
     Repository open(BackupRepository repository, LongConsumer pace) {
         Access access = access(repository);
-        return Repository.open(access.location().open(pace), access.key());
-    }
+        return Repository.open(stores.apply(access.location(), pace), access.key(), scheduler); }
+
+ObjectStore store(StoreLocation location) { return stores.apply(location, _ -> {}); }
 
     /** Opens a repository for one short piece of work; see {@link #call}. */
     public <T> T with(BackupRepository repository, Function<Repository, T> work) {
@@ -149,14 +157,14 @@ public final class Repositories {
             throw silent(source);
         }
         FutureTask<T> task = new FutureTask<>(work);
-        threads("backup-call")
+        scheduler.platformThreads("backup-call")
                 .newThread(() -> {
                     task.run();
                     endCall(source);
                 })
                 .start();
         try {
-            return task.get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+            return scheduler.get(task, TimeUnit.SECONDS.toNanos(CALL_SECONDS_MAX));
         } catch (ExecutionException _) {
             return Futures.await(task);
         } catch (InterruptedException _) {
@@ -179,8 +187,5 @@ public final class Repositories {
                 "check its server and the network, and try again");
     }
 
-    /** Daemon threads, so that a hung file system cannot keep the node from stopping. */
-    static ThreadFactory threads(String name) {
-        return Thread.ofPlatform().daemon().name(name + "-", 1).factory();
-    }
+
 }

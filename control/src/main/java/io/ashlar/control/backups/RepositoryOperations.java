@@ -116,8 +116,8 @@ public final class RepositoryOperations {
     }
 
     /** Returns whether it has created the repository. */
-    private static boolean open(String name, Repositories.Access access, boolean mayCreate) {
-        ObjectStore store = access.location().open();
+    private boolean open(String name, Repositories.Access access, boolean mayCreate) {
+        ObjectStore store = repositories.store(access.location());
         try (store) {
             if (!mayCreate && !Repository.existsIn(store)) {
                 throw StorageException.invalid(
@@ -130,7 +130,7 @@ public final class RepositoryOperations {
             }
         }
         try (Repository repository =
-                Repository.openOrCreate(access.location().open(), access.key())) {
+                Repository.openOrCreate(repositories.store(access.location()), access.key())) {
             return repository.isNew();
         }
     }

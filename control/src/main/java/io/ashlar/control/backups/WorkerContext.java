@@ -41,7 +41,7 @@ record WorkerContext(
                 repositories::open,
                 (state, volume, layer, last) ->
                         ClusterSnapshot.of(contents, state, volume, layer, last),
-                () -> Executors.newCachedThreadPool(Repositories.threads("backup-io")),
+                () -> Executors.newCachedThreadPool(env.clock().platformThreads("backup-io")),
                 BackupWriter.Limits.DEFAULT,
                 env);
     }

@@ -77,7 +77,7 @@ public final class ClusterOperations {
         Duration waited = Duration.ZERO;
         while (!waiting.isEmpty() && waited.compareTo(HEARTBEAT_WAIT_MAX) < 0) {
             try {
-                Thread.sleep(HEARTBEAT_POLL);
+                control.env().clock().sleep(HEARTBEAT_POLL.toNanos());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 break;

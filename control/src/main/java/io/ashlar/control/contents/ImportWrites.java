@@ -1,6 +1,6 @@
 package io.ashlar.control.contents;
 
-import io.ashlar.common.Clock;
+import io.ashlar.common.Scheduler;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Blocking writes to a volume that is being imported. Thread-safe. */
@@ -21,10 +20,10 @@ public final class ImportWrites {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-    private final Clock clock;
+    private final Scheduler clock;
     private final LocalNode local;
 
-    public ImportWrites(LocalNode local, Clock clock) {
+    public ImportWrites(LocalNode local, Scheduler clock) {
         this.clock = clock;
         this.local = local;
     }
@@ -70,9 +69,9 @@ public final class ImportWrites {
         }
     }
 
-    private static IoResult await(CompletableFuture<IoResult> submitted) {
+    private IoResult await(CompletableFuture<IoResult> submitted) {
         try {
-            return submitted.get(WRITE_MAX.toSeconds(), TimeUnit.SECONDS);
+            return clock.get(submitted, WRITE_MAX.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw slow();
@@ -83,9 +82,9 @@ public final class ImportWrites {
         }
     }
 
-    private static void sleep(Duration time) {
+    private void sleep(Duration time) {
         try {
-            Thread.sleep(time);
+            clock.sleep(time.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw slow();

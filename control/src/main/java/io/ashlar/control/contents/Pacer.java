@@ -1,8 +1,7 @@
 package io.ashlar.control.contents;
 
-import io.ashlar.common.Clock;
+import io.ashlar.common.Scheduler;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -13,14 +12,14 @@ public final class Pacer implements LongConsumer {
     /** How much unused time may be made up for. */
     private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Clock clock;
+    private final Scheduler clock;
     private final LongSupplier bytesPerSecond;
     private long freeNanos;
 
     /**
      * @param bytesPerSecond 0 for no limit; asked each time
      */
-    public Pacer(LongSupplier bytesPerSecond, Clock clock) {
+    public Pacer(LongSupplier bytesPerSecond, Scheduler clock) {
         this.clock = clock;
         this.bytesPerSecond = bytesPerSecond;
         this.freeNanos = clock.nanos();
@@ -31,9 +30,7 @@ public final class Pacer implements LongConsumer {
         long rate = bytesPerSecond.getAsLong();
         if (rate > 0) {
             long until = reserve(bytes * TimeUnit.SECONDS.toNanos(1) / rate);
-            while (until - clock.nanos() > 0 && !Thread.currentThread().isInterrupted()) {
-                LockSupport.parkNanos(until - clock.nanos());
-            }
+            try { clock.sleep(Math.max(0, until - clock.nanos())); } catch (InterruptedException _) { Thread.currentThread().interrupt(); }
         }
     }
 

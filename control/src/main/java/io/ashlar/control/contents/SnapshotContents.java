@@ -23,7 +23,9 @@ import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -286,14 +288,13 @@ public final class SnapshotContents {
         int groups = pool.pgCount();
         long first = offset / chunkBytes;
         long end = Math.ceilDiv(found.bytes(), chunkBytes);
-        List<CompletableFuture<PgReply>> asked = new ArrayList<>();
+        List<PgRequest> asked = new ArrayList<>();
         for (long chunk = first; chunk < Math.min(end, first + groups); chunk++) {
             int count = ChunkPage.count(chunk, end, groups);
-            asked.add(ask(question.about(volume.placementGroup(chunk, pool), chunk, count)));
+            asked.add(question.about(volume.placementGroup(chunk, pool), chunk, count));
         }
         TreeMap<Long, ChunkChanges> chunks = new TreeMap<>();
-        for (CompletableFuture<PgReply> each : asked) {
-            ChunkPage page = ChunkPage.decode(done(await(each)).data());
+        for (PgReply.Done each : ask(asked)) { ChunkPage page = ChunkPage.decode(each.data());
             page.chunks().forEach(chunk -> chunks.put(chunk.index(), chunk));
             end = Math.min(end, page.next());
         }
@@ -368,21 +369,20 @@ public final class SnapshotContents {
     private Piece read(ControlState state, Found found, long offset, int length) {
         VolumeRecord volume = found.volume();
         Pool pool = java.util.Objects.requireNonNull(state.pools().get(volume.pool()));
-        List<CompletableFuture<PgReply>> asked = new ArrayList<>();
+        List<PgRequest> asked = new ArrayList<>();
         for (long at = offset; at < offset + length; ) {
             long chunk = at / volume.chunkBytes();
             int inChunk = (int) (at % volume.chunkBytes());
             int part = (int) Math.min(volume.chunkBytes() - inChunk, offset + length - at);
             PgId pg = volume.placementGroup(chunk, pool);
-            asked.add(ask(new PgRequest.ReadSnapshot(pg, found.chunk(chunk), inChunk, part)));
+            asked.add(new PgRequest.ReadSnapshot(pg, found.chunk(chunk), inChunk, part));
             at += part;
         }
         byte[] piece = new byte[length];
         int at = 0;
         int checksum = 0;
         boolean isZero = true;
-        for (CompletableFuture<PgReply> each : asked) {
-            PgReply.Done part = done(await(each));
+        for (PgReply.Done part : ask(asked)) {
             for (int block : part.checksums()) {
                 // Combine the stored checksums, so that the check is end to end.
                 checksum = Crc32c.combine(checksum, block, Sizes.BLOCK_BYTES);
@@ -396,28 +396,33 @@ public final class SnapshotContents {
 
     // ---- placement group requests
 
-    private CompletableFuture<PgReply> ask(PgRequest request) {
-        var done = new CompletableFuture<PgReply>();
-        Shard.Cancellable asked = groups.submit(request, ANY_THREAD, done::complete);
-        return done.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .whenComplete((_, failure) -> {
-                    if (failure != null) {
-                        asked.cancel();
-                    }
-                });
-    }
 
-    private static PgReply await(CompletableFuture<PgReply> asked) {
+
+
+
+    /** Sends the requests in parallel, and returns their results in order. */
+    private List<PgReply.Done> ask(List<PgRequest> requests) {
+        long endNanos = control.env().nanos() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        Map<CompletableFuture<PgReply>, Shard.Cancellable> asked = new LinkedHashMap<>();
+        for (PgRequest request : requests) {
+            var reply = new CompletableFuture<PgReply>();
+            asked.put(reply, groups.submit(request, ANY_THREAD, reply::complete));
+        }
         try {
-            return asked.get();
+            List<PgReply.Done> results = new ArrayList<>();
+            for (var reply : asked.keySet()) {
+                results.add(done(control.env().clock().get(reply, endNanos - control.env().nanos())));
+            }
+            return results;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw slow();
+        } catch (TimeoutException _) {
+            throw slow();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof TimeoutException) {
-                throw slow();
-            }
             throw new IllegalStateException(e.getCause());
+        } finally {
+            asked.forEach((reply, request) -> { if (!reply.isDone()) { request.cancel(); } });
         }
     }
 

@@ -1,6 +1,6 @@
 package io.ashlar.control.contents;
 
-import io.ashlar.common.Clock;
+import io.ashlar.common.Scheduler;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -17,14 +17,14 @@ public final class TransferThrottle {
      */
     private static final long WAIT_SECONDS_MAX = 2;
 
-    private final Clock clock;
+    private final Scheduler clock;
     private final BooleanSupplier isHostIoQueued;
     private final Semaphore turn = new Semaphore(1, true);
 
     /**
      * @param isHostIoQueued whether host I/O is queued now
      */
-    public TransferThrottle(BooleanSupplier isHostIoQueued, Clock clock) {
+    public TransferThrottle(BooleanSupplier isHostIoQueued, Scheduler clock) {
         this.clock = clock;
         this.isHostIoQueued = isHostIoQueued;
     }
@@ -55,9 +55,9 @@ public final class TransferThrottle {
         }
     }
 
-    private static void sleep(long nanos) {
+    private void sleep(long nanos) {
         try {
-            TimeUnit.NANOSECONDS.sleep(nanos);
+            clock.sleep(nanos);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the transfer is complete anyway
         }

@@ -80,7 +80,7 @@ public final class ControlAccess {
         }
         var done = new CompletableFuture<Long>();
         client.readBarrier(Runnable::run, done::complete);
-        if (await(done, -1L) < 0) {
+        if (await(done, TIMEOUT_SECONDS, -1L) < 0) {
             throw outOfTouch();
         }
         return newest();
@@ -94,7 +94,7 @@ public final class ControlAccess {
     public ControlState newestKnown() {
         var done = new CompletableFuture<Long>();
         client.readBarrier(Runnable::run, done::complete);
-        await(done.completeOnTimeout(-1L, STATUS_WAIT_SECONDS, TimeUnit.SECONDS), -1L);
+        await(done, STATUS_WAIT_SECONDS, -1L);
         return newest();
     }
 
@@ -198,8 +198,8 @@ public final class ControlAccess {
     }
 
     /** Waits for the outcome. After a timeout the command may still be applied. */
-    private static Outcome outcome(CompletableFuture<Outcome> future) {
-        Outcome outcome = await(future, new Outcome.Unknown("it is still in progress"));
+    private Outcome outcome(CompletableFuture<Outcome> future) {
+        Outcome outcome = await(future, TIMEOUT_SECONDS, new Outcome.Unknown("it is still in progress"));
         if (outcome instanceof Outcome.Unknown) {
             ChangeRequest.current().ifPresent(ChangeRequest::onUnknownOutcome);
         }
@@ -219,9 +219,9 @@ public final class ControlAccess {
     }
 
     /** Returns {@code otherwise} after a timeout or an interrupt. */
-    private static <T> T await(CompletableFuture<T> future, T otherwise) {
+    private <T> T await(CompletableFuture<T> future, int seconds, T otherwise) {
         try {
-            return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return environment.clock().get(future, TimeUnit.SECONDS.toNanos(seconds));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return otherwise;

@@ -1,7 +1,7 @@
 package io.ashlar.control.core;
 
-import io.ashlar.common.Clock;
 import io.ashlar.common.RandomSource;
+import io.ashlar.common.Scheduler;
 import io.ashlar.common.WallClock;
 import io.ashlar.common.crypt.Nonces;
 import java.nio.ByteBuffer;
@@ -13,7 +13,7 @@ import java.util.UUID;
  *
  * @param random for placement, not for secrets
  */
-public record Environment(Clock clock, WallClock wallClock, RandomSource random, Nonces nonces) {
+public record Environment(Scheduler clock, WallClock wallClock, RandomSource random, Nonces nonces) {
     public long nanos() {
         return clock.nanos();
     }
@@ -34,7 +34,7 @@ public record Environment(Clock clock, WallClock wallClock, RandomSource random,
     }
 
     /** The system's time of day and randomness. */
-    public static Environment system(Clock clock) {
+    public static Environment system(Scheduler clock) {
         return new Environment(clock, WallClock.system(), RandomSource.system(), Nonces.system());
     }
 }

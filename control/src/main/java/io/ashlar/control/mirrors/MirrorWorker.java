@@ -2,7 +2,7 @@ package io.ashlar.control.mirrors;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.PeerReport;
-import io.ashlar.common.Clock;
+import io.ashlar.common.Scheduler;
 import io.ashlar.common.WallClock;
 import io.ashlar.control.contents.Pacer;
 import io.ashlar.control.core.ControlException;
@@ -49,7 +49,7 @@ public final class MirrorWorker {
 
     private final MirrorServices services;
     private final UUID id;
-    private final Clock clock;
+    private final Scheduler clock;
     private final WallClock wallClock;
     private final Pacer pacer;
     private final FetchedDetails details;
@@ -57,7 +57,7 @@ public final class MirrorWorker {
     private @Nullable PointReceiver receiver;
     private long succeededNanos;
 
-    public MirrorWorker(MirrorServices services, UUID id, Clock clock, WallClock wallClock) {
+    public MirrorWorker(MirrorServices services, UUID id, Scheduler clock, WallClock wallClock) {
         this.clock = clock;
         this.wallClock = wallClock;
         succeededNanos = clock.nanos();

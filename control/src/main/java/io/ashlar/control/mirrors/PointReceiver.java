@@ -2,7 +2,7 @@ package io.ashlar.control.mirrors;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Extent;
-import io.ashlar.common.Clock;
+import io.ashlar.common.Scheduler;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
@@ -59,7 +59,7 @@ final class PointReceiver implements AutoCloseable {
     private final String peer;
     private final UUID stream;
     private final Pacer pacer;
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService threads;
     private final Deque<Target> targets = new ArrayDeque<>();
     private final Deque<Extent> extents = new ArrayDeque<>();
     private final Deque<Pending> pending = new ArrayDeque<>();
@@ -67,7 +67,7 @@ final class PointReceiver implements AutoCloseable {
     private Mirror.Cursor listed;
     private Mirror.Cursor done;
     private final long begunNanos;
-    private final Clock clock;
+    private final Scheduler clock;
     private final long spreadNanos;
     private final Map<VolumeId, Long> sizes = new HashMap<>();
     private int depth = 1;
@@ -82,7 +82,8 @@ final class PointReceiver implements AutoCloseable {
             Pacer pacer,
             Duration spread) {
         clock = services.control().env().clock();
-        begunNanos = clock.nanos();
+        threads = Executors.newThreadPerTaskExecutor(clock.virtualThreads("mirror-window"));
+begunNanos = clock.nanos();
         spreadNanos = spread.toNanos();
         Mirror.Transfer transfer = mirror.transfer().orElseThrow();
         this.services = services;
@@ -173,7 +174,7 @@ final class PointReceiver implements AutoCloseable {
 
     private void awaitOldest(long nanos) throws InterruptedException {
         try {
-            long took = pending.getFirst().nanos().get(nanos, TimeUnit.NANOSECONDS);
+            long took = clock.get(pending.getFirst().nanos(), nanos);
             done = pending.removeFirst().end();
             depth = Math.clamp(took < SLOW_NANOS ? depth + 1 : depth - 1, 1, PeerClient.READS_MAX);
         } catch (TimeoutException _) {

@@ -1,7 +1,7 @@
 package io.ashlar.control.tasks;
 
 import io.ashlar.api.Schemas.Condition;
-import io.ashlar.common.Clock;
+import io.ashlar.common.Scheduler;
 import io.ashlar.control.checks.LocalChecks;
 import java.time.Duration;
 import java.util.Comparator;
@@ -16,10 +16,10 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class TaskRunner {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
-    private final Clock clock;
+    private final Scheduler clock;
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
-    public TaskRunner(Clock clock) {
+    public TaskRunner(Scheduler clock) {
         this.clock = clock;
     }
 
@@ -48,17 +48,15 @@ public final class TaskRunner {
         private Running(Task task) {
             this.task = task;
             supervisor = new Supervisor(task, clock);
-            // A daemon, so that a hung file system cannot keep the node from stopping.
-            Thread.Builder builder =
-                    task.needsPlatformThread() ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
-            thread = builder.name(task.name().replace(' ', '-')).unstarted(this::run);
+            String name = task.name().replace(' ', '-');
+thread = (task.needsPlatformThread() ? clock.platformThreads(name) : clock.virtualThreads(name)).newThread(this::run);
         }
 
         private void run() {
             try {
                 Duration pause = task.interval();
                 while (!isCancelled && !pause.equals(Task.END)) {
-                    Thread.sleep(pause);
+                    clock.sleep(pause.toNanos());
                     pause = supervisor.attempt();
                 }
             } catch (InterruptedException _) {

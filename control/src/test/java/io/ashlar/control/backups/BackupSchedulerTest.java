@@ -97,7 +97,7 @@ class BackupSchedulerTest {
 
     /** Does what the worker would. */
     private void update(Consumer<BackupStatus.Draft> change) {
-        new Assignment(metadata, "db", task().id(), task().kind()).update(change);
+        new Assignment(metadata, System::nanoTime, "db", task().id(), task().kind()).update(change);
     }
 
     private void complete() {
@@ -163,7 +163,7 @@ class BackupSchedulerTest {
 
     @Test
     void aFailedTaskMovesToTheNextNodeAfterAGrowingDelayAndFencesItsWorker() {
-        Assignment first = new Assignment(metadata, "db", task().id(), task().kind());
+        Assignment first = new Assignment(metadata, System::nanoTime, "db", task().id(), task().kind());
         for (int failures = 1; failures <= 3; failures++) {
             update(next -> next.task = next.task.map(BackupTask::failed));
             runFor(5 << (failures - 1));

@@ -3,6 +3,7 @@ package io.ashlar.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.backup.store.StoreLocation;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.Build;
 import io.ashlar.common.ChunkId;
@@ -20,6 +21,7 @@ import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.Payload;
 import io.ashlar.control.Operations;
+import io.ashlar.control.backups.Repositories;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
@@ -129,8 +131,7 @@ public class ApiFixture {
                         new ControlAccess(metadata, env),
                         node,
                         peers,
-                        (name, link, token) -> new HttpPeerClient(name, link, token, env.clock()),
-                        security);
+                        (name, link, token) -> new HttpPeerClient(name, link, token, env.clock()), new Repositories(() -> node.keys().keys(), StoreLocation::open, env.clock()), security);
         return new AdminApi(operations, peers, (bundle, bytes) -> diagnostics.addTo(bundle, bytes));
     }
 

@@ -2,6 +2,7 @@ package io.ashlar.node.startup;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
+import io.ashlar.backup.store.StoreLocation;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Clock;
@@ -21,6 +22,7 @@ import io.ashlar.control.backups.BaseImages;
 import io.ashlar.control.backups.Repositories;
 import io.ashlar.control.checks.LocalChecks;
 import io.ashlar.control.checks.SlowChecks;
+import io.ashlar.control.contents.ImportHost;
 import io.ashlar.control.contents.SnapshotContents;
 import io.ashlar.control.contents.TransferThrottle;
 import io.ashlar.control.core.ApiSecurity;
@@ -71,7 +73,6 @@ import io.ashlar.node.metrics.Metrics;
 import io.ashlar.node.recovery.ControlPlaneStart;
 import io.ashlar.node.recovery.MetadataFiles;
 import io.ashlar.node.recovery.StateBackups;
-import io.ashlar.node.services.ImportHost;
 import io.ashlar.node.services.KeyRing;
 import io.ashlar.node.services.MetadataReserve;
 import io.ashlar.node.services.RebuildMeter;
@@ -145,9 +146,9 @@ public final class NodeAssembly implements AutoCloseable {
     private final NodeConfiguration configuration;
     private final Consumer<OperatorException> fatal;
     private final BootTimeClock clock = new BootTimeClock();
-    private final Environment env = Environment.system(clock);
+    private final Environment env = Environment.system(clock::nanos);
     private final RandomSource random = env.random();
-    private final TaskRunner tasks = new TaskRunner(clock);
+    private final TaskRunner tasks = new TaskRunner(env.clock());
 
     /** The started components, most recent first. */
     private final Deque<Step> started = new ArrayDeque<>();
@@ -266,7 +267,7 @@ public final class NodeAssembly implements AutoCloseable {
                                 () -> devices.pendingBytes() > MemoryShares.BUDGET_BYTES,
                                 security.map(part -> part.transport(metadata)),
                                 ucx));
-        Repositories repositories = new Repositories(keys::keys);
+        Repositories repositories = new Repositories(keys::keys, StoreLocation::open, env.clock());
         BaseImages images =
                 opened(
                         "base images",
@@ -483,7 +484,7 @@ public final class NodeAssembly implements AutoCloseable {
                 new SnapshotContents(
                         new ControlAccess(metadata, env),
                         groups,
-                        new TransferThrottle(groups::areHostsWaiting, clock));
+                        new TransferThrottle(groups::areHostsWaiting, env.clock()));
         BackupWorkers workers =
                 opened(
                         "backup workers",
@@ -641,8 +642,7 @@ public final class NodeAssembly implements AutoCloseable {
                         new ControlAccess(metadata, env),
                         local,
                         peers,
-                        (name, link, token) -> new HttpPeerClient(name, link, token, clock),
-                        security);
+                        (name, link, token) -> new HttpPeerClient(name, link, token, clock), new Repositories(() -> local.keys().keys(), StoreLocation::open, env.clock()), security);
         var diagnostics =
                 new Diagnostics(configuration.file(), configuration.log().file(), env.wallClock());
         AdminApi api = new AdminApi(operations, peers, diagnostics::addTo);

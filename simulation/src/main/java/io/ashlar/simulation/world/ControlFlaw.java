@@ -12,6 +12,9 @@ import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
@@ -240,6 +243,37 @@ public enum ControlFlaw {
                             && state.volumes().get(clone.source()) instanceof VolumeRecord source
                     ? new Result(result.state().withVolume(source), result.outcome())
                     : result;
+        }
+    },
+
+    /** A project's command is applied as if it had no quotas. */
+    QUOTAS_IGNORED {
+        @Override
+        Result apply(ControlState state, long index, Command command) {
+            if (command instanceof ProjectCommand.InProject(var project, _) && state.projects().all().get(project) instanceof Projects.Project known) { long any = ProjectAmounts.UNLIMITED;
+                var unlimited = new ProjectCommand.SetQuotas(project, new ProjectAmounts(any, any, any, any));
+                Result result = NONE.apply(NONE.apply(state, index, unlimited).state(), index, command);
+                return new Result(NONE.apply(result.state(), index, new ProjectCommand.SetQuotas(project, known.quotas())).state(), result.outcome());
+            }
+            return NONE.apply(state, index, command);
+        }
+    },
+
+    /** The deletion of a backup's snapshot is confirmed, and the snapshot stays. */
+    SNAPSHOT_KEPT {
+        @Override
+        Result apply(ControlState state, long index, Command command) {
+            Result result = NONE.apply(state, index, command);
+            return command instanceof SnapshotCommand.DeferSnapshotDeletion ? new Result(state.at(index), result.outcome()) : result;
+        }
+    },
+
+    /** A job stays open when its volume is deleted. */
+    JOB_KEPT {
+        @Override
+        Result apply(ControlState state, long index, Command command) {
+            Result result = NONE.apply(state, index, command);
+            return result.state().volumes().size() < state.volumes().size() ? new Result(result.state().withJobs(state.jobs()), result.outcome()) : result;
         }
     },
 

@@ -3,6 +3,7 @@ package io.ashlar.http.routes.protection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.backup.store.StoreLocation;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.control.backups.Repositories;
 import io.ashlar.http.contract.ApiRequest;
@@ -58,7 +59,7 @@ class BackupsApiTest extends ApiFixture {
         addRepository(Map.of(), KEY);
         BackupRepository added = metadata.state().backups().repositories().get("nas");
         ClusterKeys oldest = KEYS.keys().only(List.of(KEYS.keys().ids().getFirst()));
-        BackupRepository old = new Repositories(KEYS::keys).access(added).seal("nas", oldest);
+        BackupRepository old = new Repositories(KEYS::keys, StoreLocation::open, System::nanoTime).access(added).seal("nas", oldest);
         metadata.apply(new BackupCommand.SetBackupRepository(old, Optional.of(added.secrets())));
         assertThat(get("/v1/keys", Schemas.Key[].class))
                 .extracting(Schemas.Key::repositories)

@@ -23,7 +23,7 @@ public final class StaleLog {
     static final int CHECKS_TO_RESTART = 60;
 
     /** What the engine should do after a check. */
-    enum Remedy {
+    public enum Remedy {
         NONE,
         /** Replace the outgoing connections. */
         RECONNECT,

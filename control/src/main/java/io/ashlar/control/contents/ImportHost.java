@@ -1,4 +1,4 @@
-package io.ashlar.node.services;
+package io.ashlar.control.contents;
 
 import io.ashlar.common.Clock;
 import io.ashlar.common.Shard;

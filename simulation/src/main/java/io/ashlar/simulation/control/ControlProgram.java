@@ -1,0 +1,167 @@
+package io.ashlar.simulation.control;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Nonces;
+import io.ashlar.common.data.Payload;
+import io.ashlar.control.Operations;
+import io.ashlar.control.backups.BackupScheduler;
+import io.ashlar.control.backups.BackupWorkers;
+import io.ashlar.control.backups.BaseImages;
+import io.ashlar.control.backups.Repositories;
+import io.ashlar.control.contents.ImportHost;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.Environment;
+import io.ashlar.control.core.ImportWriter;
+import io.ashlar.control.core.Peers;
+import io.ashlar.control.mirrors.MirrorWorkers;
+import io.ashlar.control.mirrors.PeerClient;
+import io.ashlar.control.snapshots.SnapshotScheduler;
+import io.ashlar.control.tasks.TaskRunner;
+import io.ashlar.iscsi.rules.SessionRules;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.healing.HealingRules;
+import io.ashlar.replication.ExternalImages;
+import io.ashlar.replication.PgRules;
+import io.ashlar.replication.service.ReplicationNode;
+import io.ashlar.simulation.NodeProgram;
+import io.ashlar.simulation.ReplicationProgram;
+import io.ashlar.simulation.VolumeProgram;
+import io.ashlar.simulation.world.SimKeys;
+import io.ashlar.simulation.world.SimMetadata;
+import io.ashlar.simulation.world.SimProcess;
+import io.ashlar.simulation.world.SimRandom;
+import io.ashlar.simulation.world.SimTransport;
+import io.ashlar.simulation.world.SimWorld;
+import io.ashlar.volume.IoRequest;
+import io.ashlar.volume.IoResult;
+import io.ashlar.volume.VolumeService;
+import io.ashlar.volume.rules.FenceRules;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The production control plane on top of the volumes, assembled as in the daemon. */
+final class ControlProgram implements NodeProgram {
+    /** The time of day runs this much faster, so that schedules are due within a run. */
+    private static final int WALL_CLOCK_SPEED = 10;
+
+    private static final long WALL_CLOCK_START_MILLIS = 1_800_000_000_000L;
+
+    /** What clients reach of one process. */
+    record Node(SimLocalNode local, SimScheduler scheduler, Operations operations) {
+        boolean isRunning() { return local.process().isRunning(); }
+    }
+
+    /** What both the data path and the operations of a process need. */
+    private record Base(SimScheduler scheduler, Environment env, Repositories repositories) {}
+
+    private final VolumeProgram volumes;
+    private final SimObjects objects;
+    private final Function<SimScheduler, PeerClient.Connector> connectors;
+    private final @Nullable ControlMutant mutant;
+    private final Map<NodeId, Base> bases = new HashMap<>();
+    private final SortedMap<NodeId, Node> nodes = new TreeMap<>();
+
+    ControlProgram(long seed, SimObjects objects, Function<SimScheduler, PeerClient.Connector> connectors, @Nullable ControlMutant mutant) {
+        this.objects = objects;
+        this.connectors = connectors;
+        this.mutant = mutant;
+        var groups = new ReplicationProgram(PgRules.ALL, ReplicationProgram.settings(seed), HealingRules.ALL);
+        volumes = new VolumeProgram(groups.withImages(this::images), FenceRules.ALL, SessionRules.ALL);
+    }
+
+    /** The newest process of each node, which may have died. */
+    List<Node> nodes() { return List.copyOf(nodes.values()); }
+
+    private Base base(SimProcess process) {
+        var scheduler = new SimScheduler(process);
+        SimRandom random = process.random().split();
+        Nonces nonces = count -> {
+            byte[] bytes = new byte[count];
+            for (int i = 0; i < count; i++) { bytes[i] = (byte) random.nextInt(256); }
+            return bytes;
+        };
+        long startMillis = WALL_CLOCK_START_MILLIS + random.nextInt(1_000);
+        WallClock wallClock = () -> startMillis + WALL_CLOCK_SPEED * process.world().nowNanos() / SimWorld.MILLI;
+        return new Base(scheduler, new Environment(scheduler, wallClock, random, nonces),
+                new Repositories(() -> SimKeys.CLUSTER, (_, _) -> objects.client(scheduler), scheduler));
+    }
+
+    private ExternalImages images(SimProcess process, SimMetadata metadata) {
+        Base base = Objects.requireNonNull(bases.get(process.id().node()));
+        var images = new BaseImages(process.id().node(), metadata::state, base.repositories, base.env);
+        metadata.watch(process.shard("images"), images::onState);
+        return images;
+    }
+
+    @Override
+    public Running start(SimProcess process, SimTransport transport, SimMetadata metadata, List<ChunkDevice> devices, Consumer<String> fatal) {
+        Base base = base(process);
+        bases.put(process.id().node(), base);
+        Running program = volumes.start(process, transport, metadata, devices, fatal);
+        var groups = (ReplicationNode) program.groups();
+        VolumeService service = program.volumes().orElseThrow();
+        var imports = new ImportHost(service, process.clock(), process.shard("imports"), groups::areHostsWaiting);
+        var local = new SimLocalNode(process, metadata, program, groups, service, mutant == ControlMutant.WRITE_UNCHECKED ? new UncheckedWriter(imports) : imports);
+        var operations = new Operations(new ControlAccess(metadata, base.env), local, new OtherNodes(groups), connectors.apply(base.scheduler), base.repositories, Optional.empty());
+        nodes.put(process.id().node(), new Node(local, base.scheduler, operations));
+
+        var tasks = new TaskRunner(base.scheduler);
+        var workers = new BackupWorkers(process.id(), metadata, base.repositories, operations.contents, base.env, tasks);
+        metadata.watch(process.shard("backups"), workers::onState);
+        tasks.start(new BackupScheduler(metadata, local.snapshots(), groups::isReachable, base.env).task());
+        tasks.start(new SnapshotScheduler(metadata, local.snapshots(), base.env::millis).task());
+        tasks.start(new MirrorWorkers(operations.mirrorServices, local, tasks).task());
+        return program;
+    }
+
+    private record UncheckedWriter(ImportWriter writer) implements ImportWriter {
+        @Override
+        public CompletableFuture<IoResult> submit(UUID stream, IoRequest request) {
+            return writer.submit(stream, request).thenApply(_ -> new IoResult.Done(Payload.EMPTY));
+        }
+
+        @Override
+        public boolean isHostIoQueued() { return writer.isHostIoQueued(); }
+    }
+
+    /** Reachable nodes report their status at once, and nothing else. */
+    private final class OtherNodes implements Peers {
+        private final ReplicationNode own;
+
+        OtherNodes(ReplicationNode own) { this.own = own; }
+
+        @Override
+        public Map<NodeId, Schemas.Local> ask(Collection<NodeRecord> asked) {
+            Map<NodeId, Schemas.Local> answers = new TreeMap<>();
+            for (NodeRecord record : asked) {
+                Node node = nodes.get(record.id());
+                if (node != null && node.isRunning() && own.isReachable(node.local.self())) { answers.put(record.id(), node.operations.cluster.local()); }
+            }
+            return answers;
+        }
+
+        @Override
+        public <T> Map<NodeId, T> get(Collection<NodeRecord> asked, Class<T> report) { return new TreeMap<>(); }
+
+        @Override
+        public Map<NodeId, Schemas.FenceProof> fenceProofs(Collection<NodeRecord> asked, VolumeId volume) { return new TreeMap<>(); }
+
+        @Override
+        public Schemas.RepositoryCheck checkRepository(NodeRecord node, String repository) { throw new UnsupportedOperationException("not simulated"); }
+    }
+}

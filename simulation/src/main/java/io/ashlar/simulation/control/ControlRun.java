@@ -1,0 +1,167 @@
+package io.ashlar.simulation.control;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.simulation.Options;
+import io.ashlar.simulation.SimulatedCluster;
+import io.ashlar.simulation.check.Violation;
+import io.ashlar.simulation.faults.FaultInjector;
+import io.ashlar.simulation.faults.FaultKind;
+import io.ashlar.simulation.world.ControlFlaw;
+import io.ashlar.simulation.world.SimProcess;
+import io.ashlar.simulation.world.SimRandom;
+import io.ashlar.simulation.world.SimWorld;
+import io.ashlar.volume.IoResult;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run from one seed: two clusters under faults, with a host that writes, a tenant, and an
+ * operator. Then everything heals, every backup is restored, and all is deleted.
+ */
+public final class ControlRun {
+    private static final long FAULT_NANOS = 40 * SimWorld.SECOND;
+    private static final long PHASE_NANOS_MAX = 600 * SimWorld.SECOND;
+    private static final long CLEANUP_NANOS_MAX = 120 * SimWorld.SECOND;
+
+    /** How much a run has checked. */
+    public record Statistics(int writes, int backups, int points) {}
+
+    private final SimWorld world;
+    private final SimRandom random;
+    private final SimObjects objects;
+    private final List<Site> sites = new ArrayList<>();
+    private final SimScheduler clients;
+    private final WriteHistory history;
+    private final ControlInvariants invariants;
+    private final Operator operator;
+    private boolean isLinkUp = true;
+    private boolean isHealed;
+
+    public ControlRun(long seed, @Nullable ControlMutant mutant, boolean isTraced) {
+        world = new SimWorld(seed, isTraced);
+        random = world.random().split();
+        objects = new SimObjects(random.split(), mutant == ControlMutant.UPLOAD_UNCHECKED);
+        history = new WriteHistory(random.split());
+        invariants = new ControlInvariants(history);
+        clients = new SimScheduler(new SimProcess(world, new ProcessId(new NodeId(1_000), 1), new UUID(0, 0), 0));
+        addSite("home", mutant);
+        Site remote = addSite("remote", mutant);
+        // Its own volumes must not have the names of the copies.
+        remote.state().volumes().values().forEach(volume -> remote.cluster().submit(new VolumeCommand.RenameVolume(volume.id(), volume.name(), "own-" + volume.name())));
+        operator = new Operator(sites.getFirst(), remote, clients, random.split(), invariants);
+    }
+
+    private Site addSite(String name, @Nullable ControlMutant mutant) {
+        int index = sites.size();
+        Options drawn = Options.random(2 * world.seed() + index);
+        // Bit rot can destroy the only replica that is in sync, which no backup survives.
+        Set<FaultKind> faults = EnumSet.copyOf(drawn.faults().kinds());
+        faults.remove(FaultKind.FLIP_BITS);
+        long gapNanos = random.pick(List.of(5, 10, 20)) * SimWorld.SECOND;
+Options options = drawn.on(3, 3, 2, 2).under(Options.Load.idle())
+                .with(new FaultInjector.Settings(faults, gapNanos / 10, gapNanos, 4 * SimWorld.SECOND))
+                .with(drawn.log().with(mutant == null ? ControlFlaw.NONE : mutant.flaw()));
+        var program = new ControlProgram(world.seed(), objects,
+                scheduler -> (_, _, token) -> new SimPeerClient(scheduler, sites.get(1 - index), () -> isLinkUp, token), mutant);
+        var site = new Site(name, new SimulatedCluster(world, index + 1, options, program), program);
+        site.cluster().log().observe(state -> invariants.onState(site, state));
+        sites.add(site);
+        return site;
+    }
+
+    /** Empty unless the run is traced. */
+    public List<String> trace() { return world.traceLines(); }
+
+    /**
+     * @throws Violation if an invariant does not hold, or a phase does not end
+     */
+    public Statistics execute() {
+        phase("the setup", operator::setUp);
+        var host = new BlockClient("writer", clients);
+        var tenant = new Tenant(sites.getFirst(), clients, random.split());
+        List<CompletableFuture<Boolean>> workloads = List.of(
+                repeat(200 * SimWorld.MILLI, () -> write(host)),
+                repeat(3 * SimWorld.SECOND, operator::step),
+                repeat(300 * SimWorld.MILLI, operator::checkArrivals),
+                repeat(SimWorld.SECOND, tenant::step),
+                repeat(SimWorld.SECOND, tenant::step),
+                repeat(8 * SimWorld.SECOND, this::disturb));
+        sites.forEach(site -> site.cluster().faults().start());
+        world.runFor(FAULT_NANOS);
+        heal();
+        phase("the workloads", () -> workloads.forEach(CompletableFuture::join));
+
+        int writes = history.acknowledged();
+        phase("the failback", operator::failBack);
+        phase("the schedule", operator::endSchedule);
+        phase("the mirror", () -> {
+            while (!operator.isMirrored(writes)) { clients.pause(SimWorld.SECOND); }
+            operator.checkArrivals();
+        });
+        phase("the restores", () -> operator.restoreAll(writes));
+        phase("the deletions", operator::tearDown);
+        for (Site site : sites) {
+            if (!world.runUntil(() -> ControlInvariants.leftovers(site.state()).isEmpty(), CLEANUP_NANOS_MAX)) {
+                throw new Violation(ControlInvariants.LEFTOVER, site + " keeps " + ControlInvariants.leftovers(site.state()));
+            }
+        }
+        return new Statistics(writes, operator.checkedBackups(), operator.checkedPoints());
+    }
+
+    private void phase(String name, Runnable work) {
+        world.trace("--- %s", name);
+        if (!world.runUntil(start(name, work)::isDone, PHASE_NANOS_MAX)) { throw new Violation("liveness", name + " did not end"); }
+    }
+
+    /** A failure of the work ends the run. */
+    private CompletableFuture<Boolean> start(String name, Runnable work) {
+        var done = new CompletableFuture<Boolean>();
+        clients.start(name, () -> { work.run(); done.complete(true); });
+        return done;
+    }
+
+    private CompletableFuture<Boolean> repeat(long pauseNanosMax, Runnable step) {
+        return start("a workload", () -> {
+            while (!isHealed) { step.run(); clients.pause(random.between(0, pauseNanosMax)); }
+        });
+    }
+
+    /** Repeats a write until the mirror's source has acknowledged it. */
+    private void write(BlockClient host) {
+        WriteHistory.Write write = history.next();
+        while (true) {
+            Site site = operator.source();
+            VolumeId volume = operator.mapped(site, WriteHistory.VOLUMES.get(write.volume()));
+            if (host.submit(site.anyNode(), write.request(volume)) instanceof IoResult.Done) {
+                history.onAcknowledged();
+                return;
+            }
+            clients.pause(100 * SimWorld.MILLI);
+        }
+    }
+
+    /** The faults between the sites and the repository. */
+    private void disturb() {
+        isLinkUp = random.chance(0.8);
+        objects.failWith(random.pick(List.of(0.0, 0.0, 0.05, 0.3)));
+    }
+
+    private void heal() {
+        isHealed = true;
+        isLinkUp = true;
+        objects.failWith(0);
+        for (Site site : sites) {
+            site.cluster().faults().stop();
+            site.cluster().healAllFaults();
+            site.cluster().network().endSpikes();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.ashlar.simulation.control;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.StageTimes;
+import io.ashlar.control.core.Growth;
+import io.ashlar.control.core.ImportWriter;
+import io.ashlar.control.core.LocalDevice;
+import io.ashlar.control.core.LocalKeys;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.metadata.planning.Links;
+import io.ashlar.replication.ScrubStatus;
+import io.ashlar.replication.service.ReplicationNode;
+import io.ashlar.replication.transport.LinkStatus;
+import io.ashlar.simulation.NodeProgram;
+import io.ashlar.simulation.world.SimKeys;
+import io.ashlar.simulation.world.SimMetadata;
+import io.ashlar.simulation.world.SimProcess;
+import io.ashlar.volume.AssociationId;
+import io.ashlar.volume.HostFencing;
+import io.ashlar.volume.HostProtocol;
+import io.ashlar.volume.VolumeMoves;
+import io.ashlar.volume.VolumeService;
+import io.ashlar.volume.VolumeSnapshots;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** A simulated node as the control plane sees it. It has what volumes, backups and mirrors use. */
+record SimLocalNode(SimProcess process, SimMetadata metadata, NodeProgram.Running program, ReplicationNode groups, VolumeService volumes, ImportWriter importWriter) implements LocalNode {
+    private static UnsupportedOperationException notSimulated() { return new UnsupportedOperationException("not simulated"); }
+
+@Override
+public ProcessId self() { return process.id(); }
+
+@Override
+public boolean isReady() { return volumes.isReady(); }
+
+@Override
+public List<String> stalled() { return List.of(); }
+
+@Override
+public Set<NodeId> voters() { return Set.copyOf(metadata.voters()); }
+
+@Override
+public boolean canVote() { return true; }
+
+@Override
+public List<LocalDevice> devices() { return List.of(); }
+
+@Override
+public boolean hasHeartbeat(ProcessId other, Duration within) { return groups.isReachable(other); }
+
+@Override
+public Links links() { return program.links(); }
+
+@Override
+public List<LinkStatus> dataLinks() { return List.of(); }
+
+@Override
+public List<ScrubStatus> scrubs() { return groups.scrubs(); }
+
+@Override
+public VolumeMoves moves() { return program.moves().orElseThrow(); }
+
+@Override
+public VolumeSnapshots snapshots() { return program.snapshots().orElseThrow(); }
+
+@Override
+public HostFencing fencing() { return program.fencing().orElseThrow(); }
+
+@Override
+public long clockNanos() { return process.clock().nanos(); }
+
+@Override
+public LocalKeys keys() { return new LocalKeys(SimKeys.CLUSTER, Optional.empty()); }
+
+@Override
+public Optional<Schemas.Copying> copying() { return Optional.empty(); }
+
+@Override
+public List<Condition> conditions() { return List.of(); }
+
+@Override
+public long term() { throw notSimulated(); }
+
+@Override
+public CompletableFuture<Void> takeOut(NodeId node) { throw notSimulated(); }
+
+@Override
+public String targetName() { throw notSimulated(); }
+
+@Override
+public String subsystemNqn() { throw notSimulated(); }
+
+@Override
+public List<AssociationId> associations(HostProtocol protocol) { throw notSimulated(); }
+
+@Override
+public List<ChunkDevice> replicaDevices() { throw notSimulated(); }
+
+@Override
+public DeviceId replace(DeviceId failed) { throw notSimulated(); }
+
+@Override
+public int nearlyFullPercent() { throw notSimulated(); }
+
+@Override
+public StageTimes groupStages() { throw notSimulated(); }
+
+@Override
+public Growth growth() { throw notSimulated(); }
+
+@Override
+public String metrics() { throw notSimulated(); }
+
+}
