@@ -14,6 +14,7 @@ declare -A SUITE_PACKAGES=(
     [lint]="npm libperl-critic-perl flake8 mypy yamllint"
     [backup]="jq"
     [console]="chromium-driver"
+    [core]="chromium-driver"
     [integrations]="libio-socket-ssl-perl libjson-perl"
     [interfaces]="prometheus"
 )

@@ -40,7 +40,7 @@ tags:
   - {name: keys, description: Cluster keys}
   - {name: access, description: Tokens and joining}
   - {name: projects, description: Projects and quotas}
-  - {name: recovery, description: Backups of the control state and recovery}
+  - {name: recovery, description: State exports and recovery}
 
 paths:
   /v1/openapi.json:
@@ -2095,7 +2095,7 @@ paths:
     get:
       operationId: exportBackup
       tags: [recovery]
-      summary: A backup of the control state; also available without a Raft leader.
+      summary: A state export; also available without a Raft leader.
       description: >-
         It contains the hashes of tokens, the volumes' wrapped keys, and the hosts' secrets.
       x-ashlar-role: admin

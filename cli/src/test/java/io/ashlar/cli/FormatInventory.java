@@ -11,7 +11,7 @@ import io.ashlar.common.data.Crc32c;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.ashlar.replication.PeerMessage;
@@ -70,14 +70,14 @@ final class FormatInventory {
         for (String module : MODULES) {
             addGoldenFiles(module);
         }
-        List.of(Command.class, Outcome.class, ControlState.class, StateBackup.class, Survey.class)
+        List.of(Outcome.class, ControlState.class, StateExport.class, Survey.class)
                 .forEach(this::addType);
         Proto.getDescriptor().getMessageTypes().forEach(this::addMessage);
         var importer =
                 new ClassFileImporter()
                         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS);
         for (JavaClass found : importer.importPackages(PACKAGES)) {
-            if (found.isAssignableTo(PeerMessage.class)) {
+            if (found.isAssignableTo(PeerMessage.class) || found.isAssignableTo(Command.class)) {
                 addType(found.reflect());
             }
             if (CODECS.matcher(found.getName()).matches()
@@ -193,8 +193,8 @@ final class FormatInventory {
         }
     }
 
-    /** Without packages, so that a class can move. */
+    /** Without packages, and a command without its feature, so that a class can move. */
     private static String nameOf(Type type) {
-        return type.getTypeName().replaceAll("\\b([a-z]+\\.)+", "").replace('$', '.');
+        return type.getTypeName().replaceAll("\\b([a-z]+\\.)+", "").replaceAll("\\w+Command[$]", "Command.").replace('$', '.');
     }
 }

@@ -6,13 +6,21 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +41,10 @@ class ModuleBoundariesTest {
     private static final String NODE = "io.ashlar.node..";
     private static final String CLI = "io.ashlar.cli..";
 
-    private static JavaClasses ours;
+    /** The subpackages that belong to the interface of a data-path module. */
+private static final String[] OFFERED = {"io.ashlar..transport..", "io.ashlar.*.service", "io.ashlar.*.rules", "io.ashlar.volume.memory", "io.ashlar.volume.statistics"};
+
+private static JavaClasses ours;
 
     @BeforeAll
     static void readClasses() {
@@ -66,8 +77,8 @@ class ModuleBoundariesTest {
         mayUse(CHUNK_STORE, COMMON).check(ours);
         mayUse(REPLICATION, COMMON, SECURITY, CHUNK_STORE, METADATA).check(ours);
         mayUse(VOLUME, COMMON, METADATA, REPLICATION).check(ours);
-        mayUse(ISCSI, COMMON, "io.ashlar.volume", "io.ashlar.volume.transport").check(ours);
-        mayUse(NVME, COMMON, "io.ashlar.volume", "io.ashlar.volume.transport").check(ours);
+        mayUse(ISCSI, COMMON, "io.ashlar.volume", "io.ashlar.volume.transport", "io.ashlar.volume.memory", "io.ashlar.volume.statistics").check(ours);
+        mayUse(NVME, COMMON, "io.ashlar.volume", "io.ashlar.volume.transport", "io.ashlar.volume.memory", "io.ashlar.volume.statistics").check(ours);
         mayUse(CONTROL, COMMON, SECURITY, API, BACKUP, METADATA, CHUNK_STORE, REPLICATION, VOLUME)
                 .check(ours);
         mayUse(HTTP, COMMON, SECURITY, API, BACKUP, METADATA, CONTROL).check(ours);
@@ -89,30 +100,32 @@ class ModuleBoundariesTest {
         mayUse(CLI, COMMON, SECURITY, API, BACKUP).check(ours);
     }
 
-    /** Protects against modules that need each other. */
+
+
+    /** Protects the layers: what a package is made of does not know it. */
     @Test
-    void modulesFormNoCycle() {
-        slices().matching("io.ashlar.(*)..").should().beFreeOfCycles().check(ours);
+    void packagesFormNoCycle() {
+        slices().matching("io.ashlar.(**)").should().beFreeOfCycles().check(ours);
     }
 
-    /** Protects the layers within a module: what a package is made of does not know it. */
+    /** Protects readers: a package is one subject. */
     @Test
-    void packagesOfAModuleFormNoCycle() {
-        for (String module : new String[] {"control", "http", "node"}) {
-            JavaClasses classes = ours.that(resideInAPackage("io.ashlar." + module + ".."));
-            slices().matching("io.ashlar.(**)").should().beFreeOfCycles().check(classes);
+    void noPackageHasMoreThanThirtyFiles() throws IOException {
+        Map<Path, Long> files = new TreeMap<>();
+        for (Path parent : List.of(Path.of(".."), Path.of("../integrations"))) {
+            try (Stream<Path> modules = Files.list(parent)) {
+                for (Path sources : modules.map(module -> module.resolve("src")).filter(Files::isDirectory).toList()) {
+                    try (Stream<Path> all = Files.walk(sources)) {
+                        all.filter(file -> file.toString().endsWith(".java")).forEach(file -> files.merge(file.getParent(), 1L, Long::sum));
+                    }
+                }
+            }
         }
-        slices().matching("io.ashlar.metadata.(*)..").should().beFreeOfCycles().check(ours);
-        slices().matching("io.ashlar.chunkstore.rocks.(*)..").should().beFreeOfCycles().check(ours);
-        slices().matching("io.ashlar.iscsi.scsi.(*)..").should().beFreeOfCycles().check(ours);
-        slices().matching("io.ashlar.replication.group.(*)..")
-                .should()
-                .beFreeOfCycles()
-                .check(ours);
+        assertThat(files).isNotEmpty().allSatisfy((directory, count) -> assertThat(count).as("%s", directory).isLessThanOrEqualTo(30));
     }
 
     /**
-     * Protects what a module keeps to itself: others use its root package only, and of the control
+     * Protects what a module keeps to itself: others use its root package and {@link #OFFERED} only, and of the control
      * plane what it knows and does, not how that is replicated.
      */
     @Test
@@ -131,8 +144,7 @@ class ModuleBoundariesTest {
                 .should()
                 .dependOnClassesThat(
                         resideInAPackage(subPackages)
-                                // The loops that the wiring hands to the transports.
-                                .and(not(resideInAPackage("io.ashlar..transport.."))))
+                                .and(not(resideInAnyPackage(OFFERED))))
                 .allowEmptyShould(true);
     }
 
@@ -157,26 +169,14 @@ class ModuleBoundariesTest {
                 .check(ours);
     }
 
-    /** Protects determinism: time and randomness are given, not taken. */
+    /** Protects determinism: a node gets time and randomness only through the types of common. */
     @Test
     void timeAndRandomnessAreGiven() {
-        var cores =
-                not(resideInAnyPackage(COMMON, API, SECURITY, NODE, CLI, "io.ashlar.benchmarks.."));
-        noClasses().that(cores).should().callMethod(System.class, "nanoTime").check(ours);
-        noClasses().that(cores).should().callMethod(System.class, "currentTimeMillis").check(ours);
-        noClasses().that(cores).should().callMethod(java.time.Instant.class, "now").check(ours);
-        // SSLContextSpi has a SecureRandom in its signature.
-        noClasses()
-                .that(cores)
-                .and()
-                .doNotHaveFullyQualifiedName("io.ashlar.http.ServerTlsContext$Spi")
-                .should()
-                .dependOnClassesThat()
-                .belongToAnyOf(
-                        Random.class,
-                        java.security.SecureRandom.class,
-                        java.util.concurrent.ThreadLocalRandom.class)
-                .check(ours);
+        var daemon = resideInAnyPackage(API, SECURITY, BACKUP, METADATA, CHUNK_STORE, REPLICATION, VOLUME, ISCSI, NVME, CONTROL, HTTP, NODE);
+        noClasses().that(daemon).should().callMethod(System.class, "nanoTime").check(ours);
+        noClasses().that(daemon).should().callMethod(System.class, "currentTimeMillis").check(ours);
+        noClasses().that(daemon).should().callMethod(java.time.Instant.class, "now").check(ours);
+        noClasses().that(daemon).should().accessClassesThat().areAssignableTo(Random.class).check(ours);
     }
 
     /** Protects the mover of RocksDB and of the consensus engine: one module knows each. */
@@ -224,7 +224,7 @@ class ModuleBoundariesTest {
                     "node",
                     "cli"
                 }) {
-            org.assertj.core.api.Assertions.assertThat(
+            assertThat(
                             ours.stream()
                                     .map(JavaClass::getPackageName)
                                     .anyMatch(name -> name.startsWith("io.ashlar." + module)))

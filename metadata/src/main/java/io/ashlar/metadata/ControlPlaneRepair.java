@@ -9,9 +9,9 @@ import io.ashlar.metadata.ratis.RemoteLog;
 import io.ashlar.metadata.ratis.StoredLog;
 import io.ashlar.metadata.replica.ControlReplica;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateBackup;
-import io.ashlar.metadata.wire.BackupCodec;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.wire.SnapshotCodec;
+import io.ashlar.metadata.wire.StateExportCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -63,7 +63,7 @@ public final class ControlPlaneRepair {
      *
      * @throws IOException if the log is damaged
      */
-    public Optional<StateBackup> readLog() throws IOException {
+    public Optional<StateExport> readLog() throws IOException {
         OptionalLong generation = storedGeneration();
         if (generation.isEmpty()) {
             return Optional.empty();
@@ -75,7 +75,7 @@ public final class ControlPlaneRepair {
                             engine(generation.getAsLong()),
                             (index, entry) -> replica.apply(index, Unpooled.wrappedBuffer(entry)),
                             replica::load);
-            return Optional.of(new StateBackup(replica.state(), end.millis(), end.term()))
+            return Optional.of(new StateExport(replica.state(), end.millis(), end.term()))
                     .filter(log -> log.state().isFounded());
         } catch (WireFormatException | EngineException | IllegalStateException e) {
             throw new IOException(e.getMessage(), e);
@@ -85,7 +85,7 @@ public final class ControlPlaneRepair {
     /** Creates the log of a new generation in the empty directory; this node is its only voter. */
     public void createLog(ControlState state) throws IOException {
         ByteBuf snapshot = Unpooled.buffer();
-        BackupCodec.writeState(snapshot, state);
+        StateExportCodec.writeState(snapshot, state);
         SnapshotCodec.read(
                 snapshot.duplicate()); // a state that cannot be read must replace nothing
         StoredLog.create(

@@ -17,8 +17,8 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.submission.ReadBarriers;
 import io.ashlar.metadata.submission.Submissions;
 import io.ashlar.metadata.submission.Watchers;
-import io.ashlar.metadata.wire.BackupCodec;
 import io.ashlar.metadata.wire.EntryCodec;
+import io.ashlar.metadata.wire.StateExportCodec;
 import io.ashlar.security.NodeIdentity;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -283,7 +283,7 @@ public final class MetadataServer implements AutoCloseable {
         @Override
         public byte[] view() {
             ByteBuf out = Unpooled.buffer();
-            BackupCodec.writeState(out, watchers.state());
+            StateExportCodec.writeState(out, watchers.state());
             return ByteBufUtil.getBytes(out);
         }
 

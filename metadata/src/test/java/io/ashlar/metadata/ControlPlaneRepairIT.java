@@ -14,7 +14,7 @@ import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -115,7 +115,7 @@ class ControlPlaneRepairIT {
             cluster.stop(1);
 
             ControlPlaneRepair repair = repair(cluster, 1);
-            StateBackup log = repair.readLog().orElseThrow();
+            StateExport log = repair.readLog().orElseThrow();
             assertThat(log.state()).isEqualTo(last);
             var survey =
                     new Survey(

@@ -1,5 +1,6 @@
 package io.ashlar.security;
 
+import io.ashlar.common.WallClock;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -142,7 +143,7 @@ public final class ClusterTrust extends X509ExtendedTrustManager {
                 NodeIdentity.of(leaf)
                         .map(peer -> "the certificate of node " + peer.node().value())
                         .orElse("the certificate");
-        Instant now = Instant.now();
+        Instant now = Instant.ofEpochMilli(WallClock.system().millis());
         Instant from = leaf.getNotBefore().toInstant();
         Instant until = leaf.getNotAfter().toInstant();
         if (now.isAfter(until)) {

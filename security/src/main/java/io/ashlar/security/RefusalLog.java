@@ -1,5 +1,6 @@
 package io.ashlar.security;
 
+import io.ashlar.common.Scheduler;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +26,7 @@ public final class RefusalLog implements Consumer<String> {
 
     @Override
     public synchronized void accept(String reason) {
-        long now = System.nanoTime();
+        long now = Scheduler.SYSTEM.nanos();
         logged.values().removeIf(then -> now - then > REPEAT_NANOS);
         if (logged.size() < REASONS_MAX && logged.putIfAbsent(reason, now) == null) {
             LOG.warn("{} connection refused: {}", port, reason);

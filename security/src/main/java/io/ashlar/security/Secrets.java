@@ -1,9 +1,9 @@
 package io.ashlar.security;
 
+import io.ashlar.common.crypt.Nonces;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 
@@ -13,7 +13,7 @@ public final class Secrets {
     private static final String API_TOKEN_PREFIX = "ashlar_";
 
     private static final int BYTES = 32;
-    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final Nonces RANDOM = Nonces.system();
 
     private Secrets() {}
 
@@ -40,9 +40,7 @@ public final class Secrets {
     }
 
     static byte[] randomBytes(int count) {
-        byte[] bytes = new byte[count];
-        RANDOM.nextBytes(bytes);
-        return bytes;
+        return RANDOM.next(count);
     }
 
     /** SHA-256, as 64 hexadecimal digits. */

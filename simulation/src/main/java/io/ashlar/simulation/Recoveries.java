@@ -9,7 +9,7 @@ import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.replication.service.StoredReplicas;
 import io.ashlar.simulation.check.Violation;
@@ -49,7 +49,7 @@ final class Recoveries {
         // An exported state counts as old, so that volumes are held and nothing is freed.
         var saved =
                 new SavedState(
-                        new StateBackup(cluster.newest(), millis, 1),
+                        new StateExport(cluster.newest(), millis, 1),
                         "the log",
                         world.random().chance(0.5));
         RecoveryPlan plan = new RecoveryPlan(saved, surveys, millis);

@@ -8,8 +8,8 @@ import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.wire.BackupCodec;
 import io.ashlar.metadata.wire.SnapshotCodec;
+import io.ashlar.metadata.wire.StateExportCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -151,7 +151,7 @@ public final class FakeMetadata implements MetadataClient {
                 && state.versions().active() <= FormatVersion.NEWEST.number()
                 && state.placementGroups().size() <= 1024) {
             ByteBuf bytes = Unpooled.buffer();
-            BackupCodec.writeState(bytes, state);
+            StateExportCodec.writeState(bytes, state);
             if (!SnapshotCodec.read(bytes).state().equals(state)) {
                 throw new AssertionError("a snapshot loses a part of the state after " + command);
             }

@@ -273,7 +273,7 @@ final class AshlarCluster {
         request("POST", "/v1/pools", Map.of("name", name, "placementGroups", groups));
     }
 
-    /** The size of the first node's largest backup of the control state. */
+    /** The size of the first node's largest state export. */
     long stateBytes() {
         try (Stream<Path> files = Files.list(directory.resolve("node1/data/control-state"))) {
             return files.mapToLong(file -> file.toFile().length()).max().orElse(0);

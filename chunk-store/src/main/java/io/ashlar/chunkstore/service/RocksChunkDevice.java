@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * DIRECTORY/synced          the last journal record that was fsynced
  * DIRECTORY/flushed         the number of the last checkpoint, which RocksDB must have
  * DIRECTORY/reserve         preallocated space, released when the file system is full
- * DIRECTORY/control-state/  the node's backups of the control state
+ * DIRECTORY/control-state/  the node's state exports
  * DIRECTORY/native/         RocksDB's native library, unless configured otherwise
  * DIRECTORY/part-N/         further devices on a large disk; see {@code DiskParts}
  * </pre>

@@ -31,7 +31,7 @@ public final class RecoveryCommand {
             name = "backup",
             description = {
                 "Export the control state: volumes, snapshots, hosts and placement, but no data.",
-                "Nodes also keep backups on every data disk. The file has the hosts' secrets, encrypted if there is a cluster key, so only its owner can read it."
+                "Nodes also keep state exports on every data disk. The file has the hosts' secrets, encrypted if there is a cluster key, so only its owner can read it."
             })
     void backup(
             @Mixin Connection connection,
@@ -42,7 +42,7 @@ public final class RecoveryCommand {
         }
         JsonNode json;
         try {
-            json = StateExport.write(connection.client(), PATH + "/backup", file);
+            json = StateDownload.write(connection.client(), PATH + "/backup", file);
         } catch (IOException e) {
             throw CliException.failed(
                     file + " cannot be written (" + Reason.of(e) + "); name another file");

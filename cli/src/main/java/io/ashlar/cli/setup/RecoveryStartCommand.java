@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
         name = "start",
         description = {
             "Make this stopped node the only voter, after a majority of the voters was lost for good.",
-            "Stop all nodes first. It takes the newest control state from the Raft logs and backups, and checks it against the disks."
+            "Stop all nodes first. It takes the newest control state from the Raft logs and state exports, and checks it against the disks."
                     + " Every other node is refused afterwards, until 'ashlar node rejoin' is run on it."
         })
 public final class RecoveryStartCommand implements Runnable {

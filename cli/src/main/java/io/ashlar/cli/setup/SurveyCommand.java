@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "survey",
         description = {
-            "Describe this stopped node's Raft log, backups and replicas in a file.",
+            "Describe this stopped node's Raft log, state exports and replicas in a file.",
             "Copy the file to the node that runs 'ashlar recovery start'. It has the control state with its secrets, and no volume data."
         })
 public final class SurveyCommand implements Runnable {

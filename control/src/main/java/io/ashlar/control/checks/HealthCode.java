@@ -38,7 +38,7 @@ public enum HealthCode {
     METADATA_DISK_LOW(WARNING, "The node stops if it cannot write its Raft log."),
     METADATA_SNAPSHOT_FAILED(
             CRITICAL,
-            "Its Raft log grows, starts take longer, and its backups of the control state may be unusable."),
+            "Its Raft log grows, starts take longer, and its state exports may be unusable."),
     BACKUP_FAILED(WARNING, "A recovery from this disk would start from an older control state."),
     VOLUME_HELD(CRITICAL, "Hosts do not see the volume."),
     RECOVERY_OPEN(

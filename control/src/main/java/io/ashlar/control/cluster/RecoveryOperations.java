@@ -10,13 +10,13 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Recovery;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
-/** Requests about backups of the control state, and about volumes held by a recovery. */
+/** Requests about state exports, and about volumes held by a recovery. */
 public final class RecoveryOperations {
     private final ControlAccess control;
     private final LocalNode local;
@@ -33,10 +33,10 @@ public final class RecoveryOperations {
         if (!state.isFounded()) {
             throw ControlException.outOfTouch(
                     "this node has not loaded the control state yet",
-                    "start a majority of the voters, or copy a backup from 'control-state' on a data disk");
+                    "start a majority of the voters, or copy a state export from 'control-state' on a data disk");
         }
         long now = control.env().millis();
-        byte[] file = RecoveryFiles.encode(new StateBackup(state, now, local.term()));
+        byte[] file = RecoveryFiles.encode(new StateExport(state, now, local.term()));
         return new Schemas.Backup(
                 state.clusterId(),
                 state.index(),

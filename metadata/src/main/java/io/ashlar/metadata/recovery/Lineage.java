@@ -7,7 +7,7 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Recovery;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class Lineage {
     private SavedState saved;
 
     /** Empty if there is no saved state at all. */
-    public static Optional<Lineage> of(List<Survey> surveys, Optional<StateBackup> exported) {
+    public static Optional<Lineage> of(List<Survey> surveys, Optional<StateExport> exported) {
         List<SavedState> states = SavedState.newestOfEachGeneration(surveys, exported);
         return states.isEmpty() ? Optional.empty() : Optional.of(new Lineage(surveys, states));
     }
@@ -99,7 +99,7 @@ public final class Lineage {
             if (survey.replicas().stream().anyMatch(recovery::lacksWritesOf)
                     || diverged.stream()
                             .anyMatch(
-                                    other -> other.backup().generation() == generationOf(survey))) {
+                                    other -> other.export().generation() == generationOf(survey))) {
                 nodes.add(survey.node().id());
             }
         }
@@ -249,8 +249,8 @@ public final class Lineage {
     }
 
     private static long generationOf(Survey survey) {
-        return Stream.concat(survey.log().stream(), survey.backup().stream())
-                .mapToLong(StateBackup::generation)
+        return Stream.concat(survey.log().stream(), survey.export().stream())
+                .mapToLong(StateExport::generation)
                 .max()
                 .orElse(0);
     }

@@ -356,7 +356,7 @@ public final class RecoveryPlan {
                         .withRecovery(
                                 new Recovery(
                                         generation,
-                                        saved.backup().millis(),
+                                        saved.export().millis(),
                                         epoch,
                                         old.nextPoolId(),
                                         nextPool,

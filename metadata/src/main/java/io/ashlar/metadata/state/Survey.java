@@ -15,23 +15,23 @@ import java.util.UUID;
  * @param key the fingerprint of its public key; empty if it has none
  * @param log the state at the end of its Raft log, with the term of the last entry. The last
  *     entries may not have been committed
- * @param backup the newest one on its data disks
- * @param isBackupOutdated whether the node could not write the backups after that one
+ * @param export the newest one on its data disks
+ * @param isExportOutdated whether the node could not write the exports after that one
  */
 public record Survey(
         UUID cluster,
         NodeRecord node,
         String key,
-        Optional<StateBackup> log,
-        Optional<StateBackup> backup,
-        boolean isBackupOutdated,
+        Optional<StateExport> log,
+        Optional<StateExport> export,
+        boolean isExportOutdated,
         List<Replica> replicas) {
     public Survey {
         replicas = List.copyOf(replicas);
     }
 
     public Survey withReplicas(List<Replica> others) {
-        return new Survey(cluster, node, key, log, backup, isBackupOutdated, others);
+        return new Survey(cluster, node, key, log, export, isExportOutdated, others);
     }
 
     /**

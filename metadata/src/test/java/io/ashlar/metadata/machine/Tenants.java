@@ -17,8 +17,8 @@ import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import io.ashlar.metadata.wire.BackupCodec;
 import io.ashlar.metadata.wire.SnapshotCodec;
+import io.ashlar.metadata.wire.StateExportCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Map;
@@ -105,7 +105,7 @@ public final class Tenants {
     /** Asserts that the state encodes, and decodes to an equal one. */
     public static void assertRoundTrip(ControlState state) {
         ByteBuf bytes = Unpooled.buffer();
-        BackupCodec.writeState(bytes, state);
+        StateExportCodec.writeState(bytes, state);
         // Not isEqualTo, which would print both states.
         assertThat(SnapshotCodec.read(bytes).state().equals(state))
                 .as("the decoded state is equal")

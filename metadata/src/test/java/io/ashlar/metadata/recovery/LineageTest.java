@@ -9,7 +9,7 @@ import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.state.Survey.Layer;
 import io.ashlar.metadata.state.Survey.Replica;
@@ -51,7 +51,7 @@ class LineageTest {
                 Fixture.CLUSTER,
                 Fixture.node(node, 0, "host" + node, 2),
                 "",
-                Optional.of(new StateBackup(state, 0, 1)),
+                Optional.of(new StateExport(state, 0, 1)),
                 Optional.empty(),
                 false,
                 List.of(replica));

@@ -21,17 +21,17 @@ import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Recovery;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.state.Survey.Layer;
 import io.ashlar.metadata.state.Survey.Replica;
 import io.ashlar.metadata.volumes.ImportBook;
 import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import io.ashlar.metadata.wire.BackupCodec;
 import io.ashlar.metadata.wire.BackupSamples;
 import io.ashlar.metadata.wire.MirrorSamples;
 import io.ashlar.metadata.wire.SnapshotCodec;
+import io.ashlar.metadata.wire.StateExportCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
@@ -86,11 +86,11 @@ class RecoveryPlanTest {
     private static RecoveryPlan plan(ControlState state, boolean mayBeOld, Survey... surveys) {
         var plan =
                 new RecoveryPlan(
-                        new SavedState(new StateBackup(state, 1000, 1), "a test", mayBeOld),
+                        new SavedState(new StateExport(state, 1000, 1), "a test", mayBeOld),
                         List.of(surveys),
                         NOW);
         ByteBuf bytes = Unpooled.buffer();
-        BackupCodec.writeState(bytes, plan.state());
+        StateExportCodec.writeState(bytes, plan.state());
         assertThat(SnapshotCodec.read(bytes).state()).isEqualTo(plan.state());
         return plan;
     }
@@ -248,7 +248,7 @@ class RecoveryPlanTest {
                         survey.node().withDevices(Fixture.devices(9, 1)),
                         "",
                         survey.log(),
-                        survey.backup(),
+                        survey.export(),
                         false,
                         List.of());
         assertThat(plan(otherDisks).groupsWithLoss()).hasSize(4);
@@ -385,14 +385,14 @@ class RecoveryPlanTest {
         ControlState committed = cluster.state();
         cluster.applied(cluster.volume("uncommitted", 1));
         Survey node = survey(1);
-        Optional<StateBackup> log = Optional.of(new StateBackup(cluster.state(), 0, 4));
+        Optional<StateExport> log = Optional.of(new StateExport(cluster.state(), 0, 4));
         for (long term : new long[] {4, 5}) {
-            Optional<StateBackup> backup = Optional.of(new StateBackup(committed, 0, term));
+            Optional<StateExport> backup = Optional.of(new StateExport(committed, 0, term));
             Survey both =
                     new Survey(node.cluster(), node.node(), "", log, backup, false, List.of());
             SavedState saved = Lineage.of(List.of(both), backup).orElseThrow().saved();
             assertThat(saved.origin())
-                    .isEqualTo(term == 4 ? "the Raft log of node 1" : "a backup on node 1");
+                    .isEqualTo(term == 4 ? "the Raft log of node 1" : "a state export on node 1");
             assertThat(saved.mayBeOld()).isFalse();
         }
     }

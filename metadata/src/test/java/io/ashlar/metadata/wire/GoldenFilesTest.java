@@ -16,7 +16,7 @@ import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.wire.IdentityCodec.Identity;
@@ -160,7 +160,7 @@ class GoldenFilesTest {
     @Test
     void backupsAndSurveysAreReadAsTheyWereWritten() throws IOException {
         ControlState state = SnapshotHistory.ofVersion(25).state();
-        var backup = new StateBackup(state, 1000, 7);
+        var backup = new StateExport(state, 1000, 7);
         var replica =
                 new Survey.Replica(
                         new PgId(1, 2),
@@ -180,16 +180,16 @@ class GoldenFilesTest {
                         true,
                         List.of(replica));
         ByteBuf out = Unpooled.buffer();
-        BackupCodec.write(out, survey);
+        StateExportCodec.write(out, survey);
         if (Boolean.getBoolean("golden.update") && !Files.exists(GOLDEN.resolve("survey-v1.hex"))) {
-            golden("survey-v1", out, BackupCodec::readSurvey, survey);
+            golden("survey-v1", out, StateExportCodec::readSurvey, survey);
         }
-        assertThat(BackupCodec.readSurvey(out)).isEqualTo(survey);
-        assertThat(BackupCodec.readSurvey(file("survey-v1"))).isEqualTo(survey);
+        assertThat(StateExportCodec.readSurvey(out)).isEqualTo(survey);
+        assertThat(StateExportCodec.readSurvey(file("survey-v1"))).isEqualTo(survey);
 
         Survey afterSplit = survey.withReplicas(List.of(replica.as(replica.group(), 128)));
-        BackupCodec.write(out, afterSplit);
-        golden("survey-v2", out, BackupCodec::readSurvey, afterSplit);
+        StateExportCodec.write(out, afterSplit);
+        golden("survey-v2", out, StateExportCodec::readSurvey, afterSplit);
     }
 
     @Test

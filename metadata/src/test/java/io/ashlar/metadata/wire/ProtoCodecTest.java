@@ -29,7 +29,7 @@ import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.projects.ProjectAmounts;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
@@ -185,10 +185,10 @@ class ProtoCodecTest {
 
     @Test
     void aBackupHasTheProtobufSection() {
-        var backup = new StateBackup(SnapshotHistory.ofVersion(26).state(), 1000, 7);
+        var backup = new StateExport(SnapshotHistory.ofVersion(26).state(), 1000, 7);
         ByteBuf out = Unpooled.buffer();
-        BackupCodec.write(out, backup);
-        assertThat(BackupCodec.readBackup(out)).isEqualTo(backup);
+        StateExportCodec.write(out, backup);
+        assertThat(StateExportCodec.readExport(out)).isEqualTo(backup);
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.sun.management.ThreadMXBean;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.QueueActivity;
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.WallClock;
 import io.ashlar.control.health.VolumeMetrics;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.state.ControlState;
@@ -42,11 +43,13 @@ public final class Metrics implements AutoCloseable {
     private final VolumeMoves moves;
     private final LatencyMetrics latencies;
 
+    private final WallClock wallClock;
+
     public Metrics(
             ProcessId self,
             MetadataClient metadata,
             ReplicationNode replication,
-            VolumeMoves moves) {
+            VolumeMoves moves, WallClock wallClock) { this.wallClock = wallClock;
         this.metadata = metadata;
         this.moves = moves;
         this.latencies = new LatencyMetrics(registry, replication.latencies()::measurements);
@@ -283,8 +286,8 @@ public final class Metrics implements AutoCloseable {
                 .register(registry);
     }
 
-    private static long oldestScrubSeconds(ControlState state) {
-        long nowMillis = System.currentTimeMillis();
+    private long oldestScrubSeconds(ControlState state) {
+        long nowMillis = wallClock.millis();
         return state.jobs().scrubs().values().stream()
                 .mapToLong(mark -> mark.unverifiedFor(nowMillis).toSeconds())
                 .max()

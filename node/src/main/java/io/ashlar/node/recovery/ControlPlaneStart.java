@@ -2,6 +2,7 @@ package io.ashlar.node.recovery;
 
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.common.Clock;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Reason;
@@ -14,7 +15,7 @@ import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.StoredSplits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
@@ -54,11 +55,11 @@ public final class ControlPlaneStart {
     private final GenerationGuard guard;
     private final Set<Voter> peers = new LinkedHashSet<>();
 
-    /** The newest backup on this node's data disks, or the initial state. */
+    /** The newest export on this node's data disks, or the initial state. */
     private final ControlState known;
 
-    private final long backupGeneration;
-    private final boolean hasBackup;
+    private final long exportGeneration;
+    private final boolean hasExport;
     private MetadataConfig config;
     private long generation;
 
@@ -66,12 +67,11 @@ public final class ControlPlaneStart {
      * @param devices the working devices; no group uses them yet
      * @throws OperatorException if the node must not start
      */
-    public static ControlPlaneStart prepare(
-            NodeConfiguration node, MetadataConfig config, List<ChunkDevice> devices) {
+    public static ControlPlaneStart prepare(Clock clock, NodeConfiguration node, MetadataConfig config, List<ChunkDevice> devices) {
         ControlPlaneStart start = new ControlPlaneStart(node, config, devices);
         try {
             if (Files.exists(start.files.rejoinMarker())) {
-                start.rejoin();
+                start.rejoin(clock);
             } else {
                 start.resume();
             }
@@ -89,11 +89,11 @@ public final class ControlPlaneStart {
         this.devices = devices;
         this.files = new MetadataFiles(node.metadataDirectory());
         this.known =
-                BackupDirectory.newestOf(node)
-                        .map(StateBackup::state)
+                ExportDirectory.newestOf(node)
+                        .map(StateExport::state)
                         .orElse(ControlState.initial());
-        this.backupGeneration = known.recovery().generation();
-        this.hasBackup = known.isFounded();
+        this.exportGeneration = known.recovery().generation();
+        this.hasExport = known.isFounded();
         this.repair = new ControlPlaneRepair(config, known.access().revokedKeys());
         peers.addAll(config.voters());
         known.nodes()
@@ -106,7 +106,7 @@ public final class ControlPlaneStart {
     private void resume() {
         guard.checkMarker();
         OptionalLong stored = repair.storedGeneration();
-        if (stored.isEmpty() && hasBackup && config.bootstrap() && isVoter()) {
+        if (stored.isEmpty() && hasExport && config.bootstrap() && isVoter()) {
             // A new cluster would assign the ids of the chunks on these disks again.
             throw OperatorException.start(
                     "this node has no Raft log, but its data disks are of a cluster that exists; remove 'bootstrap', and run"
@@ -121,21 +121,21 @@ public final class ControlPlaneStart {
             generation = answers.lastKey();
             return;
         }
-        generation = stored.orElse(backupGeneration);
+        generation = stored.orElse(exportGeneration);
         guard.check(generation, answers);
     }
 
-    private void rejoin() throws IOException {
+    private void rejoin(Clock clock) throws IOException {
         boolean mayDiscard =
                 Files.readString(files.rejoinMarker(), StandardCharsets.ISO_8859_1)
                         .contains(DISCARD);
-        long deadline = System.nanoTime() + LEADER_TIMEOUT.toNanos();
+        long deadline = clock.nanos() + LEADER_TIMEOUT.toNanos();
         while (true) {
             try {
                 config = config.joining(withdraw(mayDiscard));
                 break;
             } catch (IOException e) {
-                if (System.nanoTime() - deadline > 0) {
+                if (clock.nanos() - deadline > 0) {
                     throw OperatorException.start(
                             "this node cannot rejoin: "
                                     + e.getMessage()
@@ -162,7 +162,7 @@ public final class ControlPlaneStart {
                     "no node answers at " + peers.stream().map(Voter::raftAddress).toList());
         }
         generation = newest.getKey();
-        if (generation < Math.max(backupGeneration, repair.storedGeneration().orElse(0))
+        if (generation < Math.max(exportGeneration, repair.storedGeneration().orElse(0))
                 && !mayDiscard) {
             throw OperatorException.start(
                     "this node took part in a later recovery than the nodes that answer; start the recovered nodes, or delete "
@@ -194,7 +194,7 @@ public final class ControlPlaneStart {
                         .map(Survey.Replica::group)
                         .toList();
         List<AuditEntry> changes =
-                backupGeneration == generation
+                exportGeneration == generation
                         ? List.of()
                         : Lineage.missingChanges(known, recovered);
         if (!newer.isEmpty() || !changes.isEmpty()) {

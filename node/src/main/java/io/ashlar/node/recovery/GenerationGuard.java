@@ -36,7 +36,7 @@ public final class GenerationGuard {
     private final List<Voter> peers;
 
     /**
-     * @param peers the other nodes, as the configuration and the last backup have them
+     * @param peers the other nodes, as the configuration and the last export have them
      */
     GenerationGuard(MetadataFiles files, ControlPlaneRepair repair, Collection<Voter> peers) {
         this.peers = List.copyOf(peers);

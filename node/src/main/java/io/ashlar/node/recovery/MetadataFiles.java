@@ -1,6 +1,7 @@
 package io.ashlar.node.recovery;
 
 import io.ashlar.common.Reason;
+import io.ashlar.common.WallClock;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
@@ -31,7 +32,7 @@ public record MetadataFiles(Path directory) {
         if (Files.exists(raft())) {
             Files.move(
                     raft(),
-                    directory.resolve("raft.before-" + System.currentTimeMillis()),
+                    directory.resolve("raft.before-" + WallClock.system().millis()),
                     StandardCopyOption.ATOMIC_MOVE);
         }
         delete(directory.resolve(NodeConfiguration.BOOTSTRAP_MARKER));

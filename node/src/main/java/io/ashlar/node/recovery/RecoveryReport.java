@@ -27,7 +27,7 @@ final class RecoveryReport {
         SavedState saved = lineage.saved();
         List<Survey> surveys = lineage.surveys();
         ControlState state = plan.state();
-        String time = time(saved.backup().millis());
+        String time = time(saved.export().millis());
         List<String> lines = new ArrayList<>();
         lines.add(
                 "Control state: "
@@ -35,7 +35,7 @@ final class RecoveryReport {
                         + ", saved "
                         + time
                         + " at index "
-                        + saved.backup().state().index());
+                        + saved.export().state().index());
         for (Recovery unused : lineage.abandoned()) {
             lines.add(
                     "The recovery of "

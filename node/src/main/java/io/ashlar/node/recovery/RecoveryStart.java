@@ -3,13 +3,14 @@ package io.ashlar.node.recovery;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Reason;
+import io.ashlar.common.WallClock;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
@@ -26,11 +27,11 @@ import java.util.function.Consumer;
  * {@code ashlar recovery start}: checks the inputs, reports the plan, and carries it out.
  *
  * @param surveys files of other nodes
- * @param backup an exported one
+ * @param export one that the operator supplies
  * @param acceptsLoss whether a group may continue with a replica that is not up to date
  */
 public record RecoveryStart(
-        List<Path> surveys, Optional<Path> backup, boolean acceptsLoss, boolean isDryRun) {
+        List<Path> surveys, Optional<Path> export, boolean acceptsLoss, boolean isDryRun) {
     private static final int CONNECT_MILLIS = 2_000;
 
     private interface Reader<T> {
@@ -49,11 +50,11 @@ public record RecoveryStart(
         }
         List<Survey> all = withOthers(own);
         Lineage lineage =
-                Lineage.of(all, backup.map(file -> readBackup(file, own.cluster())))
+                Lineage.of(all, export.map(file -> readExport(file, own.cluster())))
                         .orElseThrow(() ->
                                 OperatorException.start(
-                                        "there is neither a Raft log nor a backup; add a file from 'ashlar recovery backup' with --backup, or other nodes with --survey"));
-        RecoveryPlan plan = new RecoveryPlan(lineage, System.currentTimeMillis());
+                                        "there is neither a Raft log nor a state export; add a file from 'ashlar recovery backup' with --backup, or other nodes with --survey"));
+        RecoveryPlan plan = new RecoveryPlan(lineage, WallClock.system().millis());
         refuseRunningNodes(plan.state(), own.node().id());
         out.accept(RecoveryReport.of(lineage, plan));
         if (!acceptsLoss && !(lineage.diverged().isEmpty() && lineage.divergedNodes().isEmpty())) {
@@ -93,10 +94,10 @@ public record RecoveryStart(
         return all;
     }
 
-    private static StateBackup readBackup(Path file, UUID cluster) {
-        StateBackup backup = read(file, RecoveryFiles::readBackup, "ashlar recovery backup");
-        checkCluster(file, backup.state().clusterId(), cluster);
-        return backup;
+    private static StateExport readExport(Path file, UUID cluster) {
+        StateExport export = read(file, RecoveryFiles::readExport, "ashlar recovery backup");
+        checkCluster(file, export.state().clusterId(), cluster);
+        return export;
     }
 
     private static <T> T read(Path file, Reader<T> reader, String command) {

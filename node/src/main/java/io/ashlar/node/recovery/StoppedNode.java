@@ -10,7 +10,7 @@ import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.Security;
@@ -105,26 +105,26 @@ public final class StoppedNode implements AutoCloseable {
                         sizes,
                         NodeRecord.AdminState.ACTIVE,
                         NodeRecord.Settings.NONE);
-        Optional<StateBackup> backup = BackupDirectory.newestOf(configuration);
+        Optional<StateExport> export = ExportDirectory.newestOf(configuration);
         return new Survey(
                 configuration.cluster(),
                 node,
                 key(),
                 log(),
-                backup,
-                backup.filter(this::isOutdated).isPresent(),
+                export,
+                export.filter(this::isOutdated).isPresent(),
                 replicas);
     }
 
-    /** One disk that has this backup, and no sign of a later state, is enough. */
-    private boolean isOutdated(StateBackup backup) {
+    /** One disk that has this export, and no sign of a later state, is enough. */
+    private boolean isOutdated(StateExport export) {
         return configuration.dataDirectories().stream()
-                .map(BackupDirectory::new)
+                .map(ExportDirectory::new)
                 .filter(disk ->
                         disk.newest(configuration.cluster())
-                                .filter(own -> StateBackup.BY_AGE.compare(own, backup) == 0)
+                                .filter(own -> StateExport.BY_AGE.compare(own, export) == 0)
                                 .isPresent())
-                .allMatch(disk -> disk.isOutdated(backup));
+                .allMatch(disk -> disk.isOutdated(export));
     }
 
     private String key() {
@@ -136,7 +136,7 @@ public final class StoppedNode implements AutoCloseable {
                 : "";
     }
 
-    private Optional<StateBackup> log() {
+    private Optional<StateExport> log() {
         try {
             return repair(files.raft()).readLog();
         } catch (IOException e) {

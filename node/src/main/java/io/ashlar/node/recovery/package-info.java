@@ -1,4 +1,4 @@
-/** Backups of the control state, the rejoin of a node, and recovery from a lost majority. */
+/** State exports, the rejoin of a node, and recovery from a lost majority. */
 @NullMarked
 package io.ashlar.node.recovery;
 

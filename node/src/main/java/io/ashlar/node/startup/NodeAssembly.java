@@ -72,7 +72,7 @@ import io.ashlar.node.logging.PlacementLog;
 import io.ashlar.node.metrics.Metrics;
 import io.ashlar.node.recovery.ControlPlaneStart;
 import io.ashlar.node.recovery.MetadataFiles;
-import io.ashlar.node.recovery.StateBackups;
+import io.ashlar.node.recovery.StateExports;
 import io.ashlar.node.services.KeyRing;
 import io.ashlar.node.services.MetadataReserve;
 import io.ashlar.node.services.RebuildMeter;
@@ -219,7 +219,7 @@ public final class NodeAssembly implements AutoCloseable {
         run(keys.task());
         Optional<NodeSecurity> security = NodeSecurity.open(configuration);
         ControlPlaneStart controlPlane =
-                ControlPlaneStart.prepare(
+                ControlPlaneStart.prepare(clock, 
                         configuration,
                         metadataConfig(bootId, security.map(NodeSecurity::credentials)),
                         devices.working());
@@ -230,16 +230,15 @@ public final class NodeAssembly implements AutoCloseable {
         MetadataClient metadata = server.client();
         opened("rejoin", controlPlane.endRejoinWhenRegistered(metadata, self)::run);
 
-        StateBackups backups =
+        StateExports backups =
                 opened(
                         "backups",
-                        new StateBackups(
+                        new StateExports(
                                         configuration,
                                         self,
                                         metadata,
                                         () -> server.status().term(),
-                                        devices::all)
-                                .start(tasks));
+                                        devices::all, env).start(tasks));
         health.add(() -> new LocalChecks(configuration.node()).backups(backups.problems()));
         health.add(() ->
                 new LocalChecks(configuration.node()).stateSnapshots(server.snapshotProblem()));
@@ -412,7 +411,7 @@ public final class NodeAssembly implements AutoCloseable {
         health.add(() -> new LocalChecks(self.node()).deviceDrains(balancer.blockedDrains()));
 
         String target = "iqn.2026-11.io.ashlar:" + configuration.cluster();
-        Metrics metrics = opened("metrics", new Metrics(self, metadata, groups, volumes.moves()));
+        Metrics metrics = opened("metrics", new Metrics(self, metadata, groups, volumes.moves(), env.wallClock()));
         devices.working().forEach(metrics::add);
         security.ifPresent(part -> metrics.addCertificate(part::certificateEnd));
         security.ifPresent(part -> health.add(part::conditions));

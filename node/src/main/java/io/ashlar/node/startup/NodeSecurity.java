@@ -2,6 +2,7 @@ package io.ashlar.node.startup;
 
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.Reason;
+import io.ashlar.common.WallClock;
 import io.ashlar.common.files.DurableFile;
 import io.ashlar.control.checks.LocalChecks;
 import io.ashlar.control.core.ApiSecurity;
@@ -94,7 +95,7 @@ public final class NodeSecurity {
 
     List<Condition> conditions() {
         LocalChecks checks = new LocalChecks(configuration.node());
-        Instant now = Instant.now();
+        Instant now = Instant.ofEpochMilli(WallClock.system().millis());
         Instant authorityStart = credentials.authority().certificate().getNotBefore().toInstant();
         return Stream.of(
                         checks.certificate(certificateEnd(), settings.certificateLifetime(), now),

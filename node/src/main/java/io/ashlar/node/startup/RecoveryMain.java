@@ -71,7 +71,7 @@ public final class RecoveryMain {
                 survey.node().id().value(),
                 survey.replicas().size(),
                 survey.log().isPresent() ? "its" : "no",
-                survey.backup().isPresent() ? "a" : "no");
+                survey.export().isPresent() ? "a" : "no");
     }
 
     private static List<Path> paths(List<String> options, String prefix) {

@@ -20,7 +20,7 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeLayers;
@@ -93,7 +93,7 @@ final class RecoveredGroupsTest {
                             stored.survey());
             var plan =
                     new RecoveryPlan(
-                            new SavedState(new StateBackup(saved, 0, 1), "a test", true),
+                            new SavedState(new StateExport(saved, 0, 1), "a test", true),
                             List.of(survey),
                             1);
             assertThat(plan.groupsWithLoss()).containsExactly(OneNode.GROUP);

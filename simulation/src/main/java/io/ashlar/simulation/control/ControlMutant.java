@@ -4,8 +4,8 @@ import io.ashlar.simulation.world.ControlFlaw;
 
 /** A deliberate bug in the control plane, and the invariant that must catch it. */
 public enum ControlMutant {
-    /** An upload that has failed counts as stored. */
-    UPLOAD_UNCHECKED(ControlInvariants.BACKUP, ControlFlaw.NONE),
+    /** An incremental backup compares its snapshot with itself. */
+ WRONG_BASE(ControlInvariants.BACKUP, ControlFlaw.NONE),
 
     /** A mirror's receiver does not repeat a write that has failed. */
     WRITE_UNCHECKED(ControlInvariants.MIRROR, ControlFlaw.NONE),

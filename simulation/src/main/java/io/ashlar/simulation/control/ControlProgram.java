@@ -13,6 +13,8 @@ import io.ashlar.control.backups.BackupWorkers;
 import io.ashlar.control.backups.BaseImages;
 import io.ashlar.control.backups.Repositories;
 import io.ashlar.control.contents.ImportHost;
+import io.ashlar.control.contents.SnapshotContents;
+import io.ashlar.control.contents.TransferThrottle;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Environment;
 import io.ashlar.control.core.ImportWriter;
@@ -24,7 +26,9 @@ import io.ashlar.control.tasks.TaskRunner;
 import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.healing.HealingRules;
+import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ExternalImages;
+import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.NodeProgram;
@@ -121,7 +125,8 @@ final class ControlProgram implements NodeProgram {
         nodes.put(process.id().node(), new Node(local, base.scheduler, operations));
 
         var tasks = new TaskRunner(base.scheduler);
-        var workers = new BackupWorkers(process.id(), metadata, base.repositories, operations.contents, base.env, tasks);
+        SnapshotContents contents = mutant == ControlMutant.WRONG_BASE ? withWrongBase(operations) : operations.contents;
+var workers = new BackupWorkers(process.id(), metadata, base.repositories, contents, base.env, tasks);
         metadata.watch(process.shard("backups"), workers::onState);
         tasks.start(new BackupScheduler(metadata, local.snapshots(), groups::isReachable, base.env).task());
         tasks.start(new SnapshotScheduler(metadata, local.snapshots(), base.env::millis).task());
@@ -129,7 +134,11 @@ final class ControlProgram implements NodeProgram {
         return program;
     }
 
-    private record UncheckedWriter(ImportWriter writer) implements ImportWriter {
+private static SnapshotContents withWrongBase(Operations operations) {
+ BlockGroups flawed = (request, shard, done) -> operations.local.groups().submit(request instanceof PgRequest.ListChanges(var pg, var chunk, int count, var since) ? new PgRequest.ListChanges(pg, chunk, count, since.map(_ -> chunk)) : request, shard, done);
+ return new SnapshotContents(operations.control, flawed, new TransferThrottle(() -> false, operations.control.env().clock())); }
+
+private record UncheckedWriter(ImportWriter writer) implements ImportWriter {
         @Override
         public CompletableFuture<IoResult> submit(UUID stream, IoRequest request) {
             return writer.submit(stream, request).thenApply(_ -> new IoResult.Done(Payload.EMPTY));

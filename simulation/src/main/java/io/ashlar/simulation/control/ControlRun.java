@@ -48,7 +48,7 @@ public final class ControlRun {
     public ControlRun(long seed, @Nullable ControlMutant mutant, boolean isTraced) {
         world = new SimWorld(seed, isTraced);
         random = world.random().split();
-        objects = new SimObjects(random.split(), mutant == ControlMutant.UPLOAD_UNCHECKED);
+        objects = new SimObjects(random.split());
         history = new WriteHistory(random.split());
         invariants = new ControlInvariants(history);
         clients = new SimScheduler(new SimProcess(world, new ProcessId(new NodeId(1_000), 1), new UUID(0, 0), 0));

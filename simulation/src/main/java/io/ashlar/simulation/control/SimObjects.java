@@ -19,10 +19,10 @@ final class SimObjects {
 
     private final NavigableMap<String, byte[]> objects = new TreeMap<>();
     private final SimRandom random;
-    private final boolean hidesFailedUploads;
+    
     private double failureChance;
 
-    SimObjects(SimRandom random, boolean hidesFailedUploads) { this.random = random; this.hidesFailedUploads = hidesFailedUploads; }
+    SimObjects(SimRandom random) { this.random = random;  }
 
     void failWith(double chance) { failureChance = chance; }
 
@@ -45,12 +45,7 @@ final class SimObjects {
         @Override
         public boolean put(String name, byte[] data, int length) {
             byte[] copy = Arrays.copyOf(data, length);
-            try {
-                return request(() -> objects.putIfAbsent(name, copy) == null);
-            } catch (StorageException e) {
-                if (hidesFailedUploads) { return true; }
-                throw e;
-            }
+            return request(() -> objects.putIfAbsent(name, copy) == null);
         }
 
         @Override

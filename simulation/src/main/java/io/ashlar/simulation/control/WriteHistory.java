@@ -75,7 +75,8 @@ final class WriteHistory {
      * @param contents by the volume's name
      */
     void check(String invariant, String what, Map<String, byte[]> contents, int count) {
-        List<String> differences = differences(contents, count);
+        if (!contents.keySet().containsAll(VOLUMES)) { throw new Violation(invariant, what + " has only " + contents.keySet()); }
+List<String> differences = differences(contents, count);
 if (!differences.isEmpty() && !differences(contents, count + 1).isEmpty()) { throw new Violation(invariant, what + " was taken after write " + count + ", but " + differences); }
     }
 }

@@ -17,7 +17,7 @@ import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.StoredSplits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
@@ -74,9 +74,9 @@ final class RecoverableCluster {
         private final SimDisk disk;
 
         /** What its Raft log and the backups on its data disk hold. */
-        Optional<StateBackup> raftLog = Optional.empty();
+        Optional<StateExport> raftLog = Optional.empty();
 
-        Optional<StateBackup> backup = Optional.empty();
+        Optional<StateExport> backup = Optional.empty();
         private SimProcess process;
         private SimMetadata metadata;
         private NodeProgram.Running program;
@@ -134,7 +134,7 @@ final class RecoverableCluster {
 
         void kill() {
             if (isUp()) {
-                raftLog = Optional.of(new StateBackup(metadata.state(), millis(), 1));
+                raftLog = Optional.of(new StateExport(metadata.state(), millis(), 1));
                 backup = raftLog;
                 program = null;
                 process.kill();
@@ -152,7 +152,7 @@ final class RecoverableCluster {
 
         /** Makes it the only voter of a new generation; it is not started yet. */
         void recover(ControlState state) {
-            raftLog = Optional.of(new StateBackup(state, millis(), 0));
+            raftLog = Optional.of(new StateExport(state, millis(), 0));
             replicas().adopt(state);
             beginGeneration(state);
         }

@@ -8,7 +8,7 @@ import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.simulation.recovery.RandomAdministrator.Action;
@@ -38,7 +38,7 @@ final class SeededRecoveryTest {
     private ControlState backedUp;
 
     /** Present if all newer states were lost. */
-    private Optional<StateBackup> exported = Optional.empty();
+    private Optional<StateExport> exported = Optional.empty();
 
     static LongStream seeds() {
         return LongStream.rangeClosed(1, Long.getLong("sim.recoveries", 40));
@@ -77,7 +77,7 @@ final class SeededRecoveryTest {
         while (model.slots.size() < 2) {
             administrator.work(Action.SHRINK_AND_GROW, id);
         }
-        var backup = new StateBackup(cluster.state(), cluster.millis(), 1);
+        var backup = new StateExport(cluster.state(), cluster.millis(), 1);
 
         administrator.work(Action.ROTATE_SNAPSHOT, id);
         cluster.killAll();
@@ -94,7 +94,7 @@ final class SeededRecoveryTest {
     private void loseCluster() {
         administrator.work(25);
         backedUp = cluster.state();
-        var backup = new StateBackup(backedUp, cluster.millis(), 1);
+        var backup = new StateExport(backedUp, cluster.millis(), 1);
         administrator.forgetActions();
         note("backup");
         administrator.work(random.nextInt(8));
@@ -111,7 +111,7 @@ final class SeededRecoveryTest {
         }
     }
 
-    private void keepOnly(StateBackup export) {
+    private void keepOnly(StateExport export) {
         note("lose all logs and automatic backups");
         exported = Optional.of(export);
         for (Node node : cluster.nodes) {

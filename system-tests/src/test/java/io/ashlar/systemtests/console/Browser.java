@@ -26,7 +26,7 @@ import org.openqa.selenium.logging.LoggingPreferences;
  * Debian's Chromium, used as a person would: controls are found by their visible text or label, in
  * the open dialog if there is one.
  */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final ChromeDriver driver;
@@ -34,7 +34,7 @@ final class Browser implements AutoCloseable {
     /**
      * @param network the first three numbers of the only addresses that it can reach, with a dot
      */
-    Browser(String network, Path downloads) {
+    public Browser(String network, Path downloads) {
         ChromeOptions options = new ChromeOptions();
         options.setBinary("/usr/bin/chromium");
         options.addArguments(
@@ -68,7 +68,7 @@ final class Browser implements AutoCloseable {
         resize(1280, 900);
     }
 
-    void open(String url) {
+    public void open(String url) {
         driver.get(url);
     }
 
@@ -83,7 +83,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Clicks the first enabled button or link with this text or label, once there is one. */
-    void click(String text) throws InterruptedException {
+    public void click(String text) throws InterruptedException {
         element(
                         "//*[self::button or self::a][normalize-space()='%1$s' or @aria-label='%1$s'][not(@disabled)]"
                                 .formatted(text))
@@ -96,7 +96,7 @@ final class Browser implements AutoCloseable {
                         .formatted(label, label));
     }
 
-    void type(String label, String text) throws InterruptedException {
+    public void type(String label, String text) throws InterruptedException {
         WebElement field = field(label);
         field.clear();
         field.sendKeys(text);
@@ -180,7 +180,7 @@ final class Browser implements AutoCloseable {
                 .strip();
     }
 
-    void awaitText(String selector, String text) throws InterruptedException {
+    public void awaitText(String selector, String text) throws InterruptedException {
         await(selector + " shows '" + text + "'", () -> text(selector).contains(text));
     }
 
@@ -194,7 +194,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Warnings and errors of the browser's console since the last call; failed requests too. */
-    List<String> takeErrors() {
+    public List<String> takeErrors() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .map(LogEntry::getMessage)
                 .toList();

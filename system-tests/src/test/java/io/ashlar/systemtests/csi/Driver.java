@@ -1,12 +1,10 @@
 package io.ashlar.systemtests.csi;
 
-import io.ashlar.csi.rpc.UnixSockets;
 import io.ashlar.csi.v1.Volume;
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.JsonApi;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.SecureCluster;
-import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -77,34 +74,9 @@ final class Driver implements AutoCloseable {
     }
 
     Sidecars startController(String name) throws IOException {
-        // A socket's path has at most 107 bytes, which the build directory may exceed.
-        Path sockets = Files.createTempDirectory("csi");
-        Path socket = sockets.resolve("csi.sock");
-        String nodes = Stream.of(1, 2, 3).map(cluster::address).collect(Collectors.joining(","));
-        List<String> command =
-                java(
-                        "-cp",
-                        JARS + "/*",
-                        MAIN,
-                        "controller",
-                        "--endpoint=unix://" + socket,
-                        "--api=" + nodes,
-                        "--ca-file=" + directory.resolve("ca.crt"),
-                        "--token-file=" + directory.resolve("token"));
-        Process process =
-                Program.start(
-                        Map.of(),
-                        command,
-                        directory.resolve(name + ".out"),
-                        directory.resolve(name + ".log"));
-        ManagedChannel channel = UnixSockets.connect(socket);
-        started.add(() -> {
-            channel.shutdownNow();
-            Program.end(process);
-            Files.deleteIfExists(socket);
-            Files.delete(sockets);
-        });
-        return new Sidecars(channel);
+        var controller = new ControllerProcess(directory, name, Stream.of(1, 2, 3).map(cluster::address).toList());
+        started.add(controller);
+        return controller.sidecars();
     }
 
     Path directory() {

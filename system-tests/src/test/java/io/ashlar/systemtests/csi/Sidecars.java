@@ -24,7 +24,7 @@ import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Calls the controller service as Kubernetes' sidecars do. */
-record Sidecars(ManagedChannel channel) {
+public record Sidecars(ManagedChannel channel) {
     static final long MIB = 1 << 20;
 
     /**
@@ -41,7 +41,7 @@ record Sidecars(ManagedChannel channel) {
                         .build();
     }
 
-    static VolumeCapability readWriteOnce(String type) {
+    public static VolumeCapability readWriteOnce(String type) {
         return capability(type, Mode.SINGLE_NODE_MULTI_WRITER);
     }
 
@@ -49,7 +49,7 @@ record Sidecars(ManagedChannel channel) {
         return CapacityRange.newBuilder().setRequiredBytes(bytes).build();
     }
 
-    static CreateVolumeRequest.Builder claim(String name, long bytes) {
+    public static CreateVolumeRequest.Builder claim(String name, long bytes) {
         return CreateVolumeRequest.newBuilder()
                 .setName(name)
                 .setCapacityRange(atLeast(bytes))
@@ -85,11 +85,11 @@ record Sidecars(ManagedChannel channel) {
                 .withDeadlineAfter(Driver.TIMEOUT);
     }
 
-    Volume create(CreateVolumeRequest.Builder request) {
+    public Volume create(CreateVolumeRequest.Builder request) {
         return stub().createVolume(request.build()).getVolume();
     }
 
-    void delete(Volume volume) {
+    public void delete(Volume volume) {
         stub().deleteVolume(
                         DeleteVolumeRequest.newBuilder().setVolumeId(volume.getVolumeId()).build());
     }
@@ -112,7 +112,7 @@ record Sidecars(ManagedChannel channel) {
     }
 
     /** Returns the publish context. */
-    Map<String, String> publish(Volume volume, String node, VolumeCapability capability) {
+    public Map<String, String> publish(Volume volume, String node, VolumeCapability capability) {
         return stub().controllerPublishVolume(
                         ControllerPublishVolumeRequest.newBuilder()
                                 .setVolumeId(volume.getVolumeId())
@@ -123,7 +123,7 @@ record Sidecars(ManagedChannel channel) {
                 .getPublishContextMap();
     }
 
-    void unpublish(Volume volume, String node) {
+    public void unpublish(Volume volume, String node) {
         stub().controllerUnpublishVolume(
                         ControllerUnpublishVolumeRequest.newBuilder()
                                 .setVolumeId(volume.getVolumeId())
@@ -131,7 +131,7 @@ record Sidecars(ManagedChannel channel) {
                                 .build());
     }
 
-    Snapshot snapshot(Volume volume, String name) {
+    public Snapshot snapshot(Volume volume, String name) {
         return stub().createSnapshot(
                         CreateSnapshotRequest.newBuilder()
                                 .setSourceVolumeId(volume.getVolumeId())
@@ -140,7 +140,7 @@ record Sidecars(ManagedChannel channel) {
                 .getSnapshot();
     }
 
-    void delete(Snapshot snapshot) {
+    public void delete(Snapshot snapshot) {
         stub().deleteSnapshot(
                         DeleteSnapshotRequest.newBuilder()
                                 .setSnapshotId(snapshot.getSnapshotId())

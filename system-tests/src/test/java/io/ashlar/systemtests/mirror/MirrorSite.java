@@ -20,26 +20,26 @@ import java.util.Random;
 import tools.jackson.databind.JsonNode;
 
 /** One of the two secure clusters, as its operator and its hosts use it. */
-final class MirrorSite {
+public final class MirrorSite {
     static final Path HOME = Path.of(System.getProperty("ashlar.home"));
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
-    static final int MIB = 1 << 20;
+    public static final Duration TIMEOUT = Duration.ofMinutes(2);
+    public static final int MIB = 1 << 20;
 
     final String name;
-    DevCluster cluster;
+    public DevCluster cluster;
     private final Path files;
     private final int portOffset;
     private Path build;
     private NodeApi api;
 
-    MirrorSite(String name, Path files, int portOffset) {
+    public MirrorSite(String name, Path files, int portOffset) {
         this(name, HOME, files, portOffset);
     }
 
     /**
      * @param build the source tree of its nodes and its command
      */
-    MirrorSite(String name, Path build, Path files, int portOffset) {
+    public MirrorSite(String name, Path build, Path files, int portOffset) {
         this.name = name;
         this.files = files;
         this.portOffset = portOffset;
@@ -76,7 +76,7 @@ final class MirrorSite {
         start();
     }
 
-    void start() throws Exception {
+    public void start() throws Exception {
         cluster.start();
         api = cluster.api(1);
     }
@@ -85,11 +85,11 @@ final class MirrorSite {
         cluster.killAtOnce(1, 2, 3);
     }
 
-    NodeApi api() {
+    public NodeApi api() {
         return api;
     }
 
-    Path loginFile() {
+    public Path loginFile() {
         return cluster.directory().resolve("login.json");
     }
 
@@ -103,13 +103,13 @@ final class MirrorSite {
                         "cd '%s'; PATH='%s/bin':$PATH; %s".formatted(files, build, command)));
     }
 
-    String run(String command) throws Exception {
+    public String run(String command) throws Exception {
         String output = tryTo(command).orThrow().output();
         System.out.print(Instant.now() + " " + name + "$ " + command + "\n" + output);
         return output;
     }
 
-    void assertRefuses(String command, String reason) throws Exception {
+    public void assertRefuses(String command, String reason) throws Exception {
         Program.Result result = tryTo(command);
         assertThat(result.errors()).as(command).contains(reason);
         assertThat(result.exitCode()).isNotZero();
@@ -127,26 +127,26 @@ final class MirrorSite {
         return api.get("/v1/mirrors/shop");
     }
 
-    void await(String field, String pattern) throws Exception {
+    public void await(String field, String pattern) throws Exception {
         Waiting.until(
                 field + " on " + name + " is " + pattern,
                 TIMEOUT,
                 () -> mirror().at("/" + field).asString("").matches(pattern));
     }
 
-    List<String> healthCodes() throws Exception {
+    public List<String> healthCodes() throws Exception {
         return api.get("/v1/health").path("conditions").findValuesAsString("code");
     }
 
     /** Maps the volume to every host, if it is not yet. */
-    int lun(String volume) throws Exception {
+    public int lun(String volume) throws Exception {
         if (!api.volume(volume).path("anyHostLun").isNumber()) {
             run("ashlar volume map " + volume + " --any-host");
         }
         return api.volume(volume).path("anyHostLun").asInt();
     }
 
-    Program.Result io(String volume, String command) throws Exception {
+    public Program.Result io(String volume, String command) throws Exception {
         return Program.run(
                 TIMEOUT,
                 "qemu-io",
@@ -159,7 +159,7 @@ final class MirrorSite {
                 cluster.url(1, lun(volume)));
     }
 
-    void writeRandom(String volume, long offset, int bytes) throws Exception {
+    public void writeRandom(String volume, long offset, int bytes) throws Exception {
         byte[] data = new byte[bytes];
         new Random().nextBytes(data);
         io(
@@ -174,7 +174,7 @@ final class MirrorSite {
     }
 
     /** Of what a host reads. */
-    List<String> checksums(String... volumes) throws Exception {
+    public List<String> checksums(String... volumes) throws Exception {
         List<String> sums = new ArrayList<>();
         for (String volume : volumes) {
             sums.add(

@@ -17,14 +17,14 @@ import org.junit.jupiter.api.TestInfo;
 final class RecoveryIT {
     private static final Path ROOT = Path.of(System.getProperty("ashlar.target"), "recovery");
 
-    private static final String BACKUPS = "Backups";
+    private static final String BACKUPS = "State exports";
     private static final String LOST_LOG = "A node has lost its Raft log";
     private static final String REINSTALLED = "A server was reinstalled";
     private static final String REINSTALLED_OPEN = "In an open cluster";
     static final String LOST_MAJORITY = "A majority of the voters is lost";
     private static final String SEVERAL_NODES = "Several nodes have their disks";
     private static final String SYSTEM_DISKS = "Every system disk is lost";
-    private static final String NO_BACKUP = "The disks have no backup";
+    private static final String NO_BACKUP = "The disks have no state export";
     private static final String NO_REPLICA = "No replica is up to date";
     private static final String HELD = "Volumes are held";
     private static final String FORMER_VOTER = "A former voter returns";
@@ -173,9 +173,9 @@ final class RecoveryIT {
         }
 
         assertThat(site.run(1, "ashlar recovery start --yes").errors())
-                .contains("neither a Raft log nor a backup");
+                .contains("neither a Raft log nor a state export");
         assertThat(site.follow(NO_BACKUP))
-                .contains("the exported backup", "Volume db is held", "Volume recovered-2 is held");
+                .contains("the supplied state export", "Volume db is held", "Volume recovered-2 is held");
         site.awaitHealthy();
         assertThat(site.isServed("db")).isFalse();
         assertThat(site.run(1, "ashlar status").output()).contains("volume db is held");
@@ -210,7 +210,7 @@ final class RecoveryIT {
         }
 
         assertThat(site.follow(SYSTEM_DISKS))
-                .contains("a backup on node", "Volumes served at once: 1 of 1");
+                .contains("a state export on node", "Volumes served at once: 1 of 1");
         site.awaitHealthy();
         site.verify("db", db);
         site.write("db", db);

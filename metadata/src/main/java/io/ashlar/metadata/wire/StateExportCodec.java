@@ -5,7 +5,7 @@ import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.wire.frozen.Fields;
 import io.netty.buffer.ByteBuf;
@@ -18,26 +18,26 @@ import java.util.Optional;
  * The files of a recovery, each in a {@link Frame}.
  *
  * <pre>
- * backup   millis, 8; term, 8; a snapshot without sessions, as in SnapshotCodec
- * survey   cluster, 16; node record; key, text; log and backup, each 1 byte and a backup if that is 1;
- *          isBackupOutdated, 1; replicas, 4; then for each:
+ * export   millis, 8; term, 8; a snapshot without sessions, as in SnapshotCodec
+ * survey   cluster, 16; node record; key, text; log and export, each 1 byte and a state export if that is 1;
+ *          isExportOutdated, 1; replicas, 4; then for each:
  *            group, 8; device, 16; epoch, 8; sequence, 8; committed, 8; isLearning, 1; layers, 4;
  *            then for each: volume, 8; layer, 8; lastChunk, 8
  *          since version 2, which only a node with split groups writes: each replica's groupCount, 4
  * </pre>
  */
-public final class BackupCodec {
+public final class StateExportCodec {
     public static final int FILE_BYTES_MAX = Frame.BYTES_MAX;
 
     private static final int BODY_BYTES_MAX = FILE_BYTES_MAX - Frame.HEADER_BYTES;
     private static final Frame BACKUP =
-            new Frame(Frame.magic("ASHB"), "backup of the control state", 1, 1, BODY_BYTES_MAX);
+            new Frame(Frame.magic("ASHB"), "state export", 1, 1, BODY_BYTES_MAX);
     private static final Frame SURVEY =
             new Frame(Frame.magic("ASHV"), "survey of a node", 1, 2, BODY_BYTES_MAX);
     private static final int REPLICA_BYTES_MIN = 49;
     private static final int LAYER_BYTES = 24;
 
-    private BackupCodec() {}
+    private StateExportCodec() {}
 
     /** A snapshot in which no client has a session. */
     public static void writeState(ByteBuf out, ControlState state) {
@@ -47,25 +47,25 @@ public final class BackupCodec {
                         state, new SessionImage(0, Collections.emptySortedMap())));
     }
 
-    public static void write(ByteBuf out, StateBackup backup) {
+    public static void write(ByteBuf out, StateExport export) {
         BACKUP.write(
                 out,
                 body ->
                         writeState(
-                                body.writeLong(backup.millis()).writeLong(backup.term()),
-                                backup.state()));
+                                body.writeLong(export.millis()).writeLong(export.term()),
+                                export.state()));
     }
 
     /**
      * @throws WireFormatException for corruption, and for a version that this build does not know
      */
-    public static StateBackup readBackup(ByteBuf in) {
+    public static StateExport readExport(ByteBuf in) {
         return BACKUP.read(
                 in,
                 body -> {
                     long millis = Wire.readLong(body);
                     long term = Wire.readLong(body);
-                    return new StateBackup(SnapshotCodec.read(body).state(), millis, term);
+                    return new StateExport(SnapshotCodec.read(body).state(), millis, term);
                 });
     }
 
@@ -78,11 +78,11 @@ public final class BackupCodec {
                     Wire.writeUuid(body, survey.cluster());
                     Fields.writeNodeRecord(body, survey.node());
                     Fields.writeText(body, survey.key());
-                    for (Optional<StateBackup> backup : List.of(survey.log(), survey.backup())) {
-                        body.writeBoolean(backup.isPresent());
-                        backup.ifPresent(present -> write(body, present));
+                    for (Optional<StateExport> export : List.of(survey.log(), survey.export())) {
+                        body.writeBoolean(export.isPresent());
+                        export.ifPresent(present -> write(body, present));
                     }
-                    body.writeBoolean(survey.isBackupOutdated()).writeInt(survey.replicas().size());
+                    body.writeBoolean(survey.isExportOutdated()).writeInt(survey.replicas().size());
                     survey.replicas().forEach(replica -> write(body, replica));
                     if (hasSplits) {
                         survey.replicas().forEach(replica -> body.writeInt(replica.groupCount()));
@@ -119,8 +119,8 @@ public final class BackupCodec {
                                 readReplicas(body, version)));
     }
 
-    private static Optional<StateBackup> readOptional(ByteBuf in) {
-        return Wire.readBoolean(in) ? Optional.of(readBackup(in)) : Optional.empty();
+    private static Optional<StateExport> readOptional(ByteBuf in) {
+        return Wire.readBoolean(in) ? Optional.of(readExport(in)) : Optional.empty();
     }
 
     private static List<Survey.Replica> readReplicas(ByteBuf in, int version) {

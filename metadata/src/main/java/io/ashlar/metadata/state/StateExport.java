@@ -8,11 +8,11 @@ import java.util.Comparator;
  * @param millis when it was saved, since 1970
  * @param term the node's Raft term then
  */
-public record StateBackup(ControlState state, long millis, long term) {
+public record StateExport(ControlState state, long millis, long term) {
     /** The newest last. */
-    public static final Comparator<StateBackup> BY_AGE =
-            Comparator.comparingLong(StateBackup::generation)
-                    .thenComparingLong(backup -> backup.state.index());
+    public static final Comparator<StateExport> BY_AGE =
+            Comparator.comparingLong(StateExport::generation)
+                    .thenComparingLong(export -> export.state.index());
 
     public long generation() {
         return state.recovery().generation();

@@ -5,13 +5,14 @@ import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Reason;
+import io.ashlar.control.core.Environment;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.control.tasks.TaskRunner;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.node.configuration.NodeConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * Writes the control state to every working data disk after each change. Each disk has a thread, so
  * one that hangs or is full blocks nothing else.
  */
-public final class StateBackups implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(StateBackups.class);
+public final class StateExports implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StateExports.class);
 
     /** A burst of changes costs a disk at most a tenth of its time, within these bounds. */
     private static final int PAUSE_PER_WRITE_TIME = 10;
@@ -45,6 +46,7 @@ public final class StateBackups implements AutoCloseable {
 
     private final Path configurationFile;
     private final ProcessId self;
+private final Environment env;
     private final MetadataClient metadata;
     private final LongSupplier term;
     private final Supplier<List<LocalDevice>> devices;
@@ -55,15 +57,14 @@ public final class StateBackups implements AutoCloseable {
     private List<TaskRunner.Running> running = List.of();
 
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed
-    private record Encoded(StateBackup backup, byte[] bytes) {}
+    private record Encoded(StateExport export, byte[] bytes) {}
 
-    public StateBackups(
+    public StateExports(
             NodeConfiguration configuration,
             ProcessId self,
             MetadataClient metadata,
             LongSupplier term,
-            Supplier<List<LocalDevice>> devices) {
-        this.configurationFile = configuration.file();
+            Supplier<List<LocalDevice>> devices, Environment env) { this.env = env; this.configurationFile = configuration.file();
         this.self = self;
         this.metadata = metadata;
         this.term = term;
@@ -74,22 +75,22 @@ public final class StateBackups implements AutoCloseable {
                 metadata.watch(Runnable::run, _ -> all.forEach(writer -> writer.changes.release()));
     }
 
-    public StateBackups start(TaskRunner tasks) {
+    public StateExports start(TaskRunner tasks) {
         running = writers.stream().map(writer -> tasks.start(writer.task())).toList();
         return this;
     }
 
-    /** The data directories whose last backup failed, each with the reason. */
+    /** The data directories whose last export failed, each with the reason. */
     public List<String> problems() {
         return writers.stream().flatMap(writer -> writer.problem.stream()).toList();
     }
 
     private synchronized Encoded encode(ControlState state) {
         Encoded last = encoded;
-        if (last == null || last.backup.state().index() < state.index()) {
-            StateBackup backup =
-                    new StateBackup(state, System.currentTimeMillis(), term.getAsLong());
-            last = new Encoded(backup, RecoveryFiles.encode(backup));
+        if (last == null || last.export.state().index() < state.index()) {
+            StateExport export =
+                    new StateExport(state, env.millis(), term.getAsLong());
+            last = new Encoded(export, RecoveryFiles.encode(export));
             encoded = last;
         }
         return last;
@@ -101,8 +102,8 @@ public final class StateBackups implements AutoCloseable {
         endWatch.run();
         closed.countDown();
         writers.forEach(writer -> writer.changes.release());
-        long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
-        running.forEach(task -> task.await(Duration.ofNanos(deadline - System.nanoTime())));
+        long deadline = env.nanos() + CLOSE_TIMEOUT.toNanos();
+        running.forEach(task -> task.await(Duration.ofNanos(deadline - env.nanos())));
     }
 
     private final class Writer {
@@ -111,13 +112,13 @@ public final class StateBackups implements AutoCloseable {
         volatile Optional<String> problem = Optional.empty();
 
         private final Path path;
-        private final BackupDirectory directory;
+        private final ExportDirectory directory;
         private @Nullable DeviceId device;
         private long index = -1;
 
         Writer(Path path) {
             this.path = path;
-            this.directory = new BackupDirectory(path);
+            this.directory = new ExportDirectory(path);
         }
 
         Task task() {
@@ -129,9 +130,9 @@ public final class StateBackups implements AutoCloseable {
             var _ = changes.tryAcquire(RETRY_MILLIS, TimeUnit.MILLISECONDS);
             changes.drainPermits();
             boolean isLast = closed.getCount() == 0;
-            long began = System.nanoTime();
+            long began = env.nanos();
             if (writeIfBehind()) {
-                long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+                long millis = TimeUnit.NANOSECONDS.toMillis(env.nanos() - began);
                 long pause =
                         Math.clamp(
                                 millis * PAUSE_PER_WRITE_TIME, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
@@ -140,7 +141,7 @@ public final class StateBackups implements AutoCloseable {
             return isLast ? Task.END : Duration.ZERO;
         }
 
-        /** A view that lacks this process's registration may be older than the backups. */
+        /** A view that lacks this process's registration may be older than the exports. */
         private boolean writeIfBehind() {
             ControlState state = metadata.state();
             Optional<DeviceId> working =
@@ -161,17 +162,17 @@ public final class StateBackups implements AutoCloseable {
             }
             try {
                 if (!RocksChunkDevice.identify(path).equals(working)) {
-                    // The backup would go to the file system below the mount point.
+                    // The export would go to the file system below the mount point.
                     problem = Optional.of(path + ": its disk is not mounted");
                     return true;
                 }
                 Encoded newest = encode(state);
-                directory.write(newest.backup, newest.bytes);
+                directory.write(newest.export, newest.bytes);
                 if (isNewDevice && Files.isReadable(configurationFile)) {
                     directory.writeConfiguration(Files.readAllBytes(configurationFile));
                 }
                 device = working.get();
-                index = newest.backup.state().index();
+                index = newest.export.state().index();
                 problem = Optional.empty();
             } catch (IOException e) {
                 onFailure(Reason.of(e));

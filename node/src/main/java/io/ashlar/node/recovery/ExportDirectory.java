@@ -5,7 +5,7 @@ import io.ashlar.common.Reason;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.common.files.DurableFile;
 import io.ashlar.metadata.recovery.RecoveryFiles;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.node.configuration.NodeConfiguration;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The backups on one data disk. Only the node's user can read them.
+ * The exports on one data disk. Only the node's user can read them.
  *
  * <pre>
  * control-state/GENERATION-INDEX.backup   the newest three
@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
  * control-state/outdated                  exists while the newest state could not be written
  * </pre>
  */
-final class BackupDirectory {
+final class ExportDirectory {
     static final int KEPT = 3;
 
-    private static final Logger LOG = LoggerFactory.getLogger(BackupDirectory.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ExportDirectory.class);
     private static final Pattern NAME = Pattern.compile("(\\d{1,18})-(\\d{1,18})\\.backup");
     private static final String OUTDATED = "outdated";
 
@@ -42,29 +42,29 @@ final class BackupDirectory {
 
     private record Stored(Path file, long generation, long index) {}
 
-    BackupDirectory(Path dataDirectory) {
+    ExportDirectory(Path dataDirectory) {
         this.directory = dataDirectory.resolve(RocksChunkDevice.BACKUP_DIRECTORY);
     }
 
-    /** The newest readable backup on any of a node's data disks. */
-    static Optional<StateBackup> newestOf(NodeConfiguration configuration) {
+    /** The newest readable export on any of a node's data disks. */
+    static Optional<StateExport> newestOf(NodeConfiguration configuration) {
         return configuration.dataDirectories().stream()
-                .flatMap(path -> new BackupDirectory(path).newest(configuration.cluster()).stream())
-                .max(StateBackup.BY_AGE);
+                .flatMap(path -> new ExportDirectory(path).newest(configuration.cluster()).stream())
+                .max(StateExport.BY_AGE);
     }
 
-    void write(StateBackup backup, byte[] encoded) throws IOException {
+    void write(StateExport export, byte[] encoded) throws IOException {
         create();
         Path file =
-                directory.resolve(backup.generation() + "-" + backup.state().index() + ".backup");
+                directory.resolve(export.generation() + "-" + export.state().index() + ".backup");
         DurableFile.write(file, encoded, DurableFile.PRIVATE);
         Files.deleteIfExists(directory.resolve(OUTDATED));
         int kept = 0;
         for (Stored stored : newestFirst()) {
             boolean isLater =
-                    stored.generation == backup.generation()
-                            && stored.index > backup.state().index();
-            if (stored.generation != backup.generation() || isLater || ++kept > KEPT) {
+                    stored.generation == export.generation()
+                            && stored.index > export.state().index();
+            if (stored.generation != export.generation() || isLater || ++kept > KEPT) {
                 Files.delete(stored.file);
             }
         }
@@ -99,24 +99,24 @@ final class BackupDirectory {
         }
     }
 
-    /** Whether a newer state than this backup could not be written, or cannot be read. */
-    boolean isOutdated(StateBackup backup) {
+    /** Whether a newer state than this export could not be written, or cannot be read. */
+    boolean isOutdated(StateExport export) {
         try {
             return Files.exists(directory.resolve(OUTDATED))
                     || newestFirst().stream()
                             .anyMatch(stored ->
-                                    stored.generation >= backup.generation()
-                                            && stored.index > backup.state().index());
+                                    stored.generation >= export.generation()
+                                            && stored.index > export.state().index());
         } catch (IOException _) {
             return true;
         }
     }
 
-    Optional<StateBackup> newest(UUID cluster) {
+    Optional<StateExport> newest(UUID cluster) {
         try {
             return newestFirst().stream()
                     .flatMap(stored -> read(stored.file).stream())
-                    .filter(backup -> backup.state().clusterId().equals(cluster))
+                    .filter(export -> export.state().clusterId().equals(cluster))
                     .findFirst();
         } catch (IOException e) {
             LOG.warn("{} cannot be read: {}", directory, Reason.of(e));
@@ -124,9 +124,9 @@ final class BackupDirectory {
         }
     }
 
-    private static Optional<StateBackup> read(Path file) {
+    private static Optional<StateExport> read(Path file) {
         try {
-            return Optional.of(RecoveryFiles.readBackup(file));
+            return Optional.of(RecoveryFiles.readExport(file));
         } catch (IOException | WireFormatException e) {
             LOG.warn("{} cannot be read: {}", file, e.getMessage());
             return Optional.empty();

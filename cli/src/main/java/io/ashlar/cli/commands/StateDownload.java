@@ -15,13 +15,13 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Streams a backup of the control state to a file, since it can be larger than the CLI's heap. */
-final class StateExport {
+/** Streams a state export to a file, since it can be larger than the CLI's heap. */
+final class StateDownload {
     private static final String CONTENTS = "contents";
     private static final JsonMapper MAPPER =
             JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
-    private StateExport() {}
+    private StateDownload() {}
 
     /** Returns the response with empty contents: the secrets belong in the file only. */
     static ObjectNode write(ClusterClient client, String path, Path file) throws IOException {

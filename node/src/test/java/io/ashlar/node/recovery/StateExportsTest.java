@@ -2,11 +2,12 @@ package io.ashlar.node.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.control.core.Environment;
 import io.ashlar.control.tasks.TaskRunner;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.recovery.RecoveryFiles;
-import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.Fixtures;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every disk has the newest state soon, whatever happens to another. */
-final class StateBackupsTest {
+final class StateExportsTest {
     @TempDir private Path root;
 
     private final FakeMetadata metadata = new FakeMetadata();
@@ -34,34 +35,34 @@ final class StateBackupsTest {
     }
 
     private boolean isCurrent(Path disk) {
-        return new BackupDirectory(disk)
+        return new ExportDirectory(disk)
                 .newest(Fixtures.CLUSTER)
-                .filter(backup -> backup.state().equals(metadata.state()))
+                .filter(export -> export.state().equals(metadata.state()))
                 .isPresent();
     }
 
     @Test
-    void aDiskThatRefusesBackupsIsReportedAndHoldsUpNoOther() throws Exception {
+    void aDiskThatRefusesExportsIsReportedAndHoldsUpNoOther() throws Exception {
         try (OneNode node = new OneNode(root, metadata, 2)) {
             Path good = node.configuration.dataDirectories().getFirst();
             Path bad = node.configuration.dataDirectories().getLast();
             Path obstacle = Files.createFile(bad.resolve("control-state"));
-            try (StateBackups backups =
-                    new StateBackups(
+            try (StateExports exports =
+                    new StateExports(
                                     node.configuration,
                                     node.self,
                                     metadata,
                                     () -> 1,
-                                    node::localDevices)
+                                    node::localDevices, Environment.system(System::nanoTime))
                             .start(new TaskRunner(System::nanoTime))) {
-                await(() -> isCurrent(good) && !backups.problems().isEmpty());
-                assertThat(backups.problems())
+                await(() -> isCurrent(good) && !exports.problems().isEmpty());
+                assertThat(exports.problems())
                         .singleElement()
                         .asString()
                         .startsWith(bad.toString());
 
                 Files.delete(obstacle);
-                await(() -> isCurrent(bad) && backups.problems().isEmpty());
+                await(() -> isCurrent(bad) && exports.problems().isEmpty());
                 metadata.apply(new HostCommand.CreateHost("iqn.2026-01.example:last"));
             }
             await(() -> isCurrent(good) && isCurrent(bad));
@@ -78,17 +79,17 @@ final class StateBackupsTest {
             // As after a lazy unmount: the device's open files still work.
             Files.move(gone, root.resolve("unmounted"));
             Files.createDirectory(gone);
-            try (StateBackups backups =
-                    new StateBackups(
+            try (StateExports exports =
+                    new StateExports(
                                     node.configuration,
                                     node.self,
                                     metadata,
                                     () -> 1,
-                                    node::localDevices)
+                                    node::localDevices, Environment.system(System::nanoTime))
                             .start(new TaskRunner(System::nanoTime))) {
-                await(() -> isCurrent(good) && (isCurrent(gone) || !backups.problems().isEmpty()));
+                await(() -> isCurrent(good) && (isCurrent(gone) || !exports.problems().isEmpty()));
                 assertThat(gone).isEmptyDirectory();
-                assertThat(backups.problems()).singleElement().asString().contains("mounted");
+                assertThat(exports.problems()).singleElement().asString().contains("mounted");
             } finally {
                 Files.move(gone, root.resolve("mount-point"));
                 Files.move(root.resolve("unmounted"), gone);
@@ -97,12 +98,12 @@ final class StateBackupsTest {
     }
 
     @Test
-    void backupsArePrivateBoundedAndCheckedWhenRead() throws IOException {
+    void exportsArePrivateBoundedAndCheckedWhenRead() throws IOException {
         metadata.apply(new ClusterCommand.InitializeCluster(Fixtures.CLUSTER));
-        BackupDirectory disk = new BackupDirectory(root);
+        ExportDirectory disk = new ExportDirectory(root);
         for (int index = 8; index <= 12; index++) {
-            var backup = new StateBackup(metadata.state().at(index), 0, 1);
-            disk.write(backup, RecoveryFiles.encode(backup));
+            var export = new StateExport(metadata.state().at(index), 0, 1);
+            disk.write(export, RecoveryFiles.encode(export));
         }
         Path directory = root.resolve("control-state");
         Path newest = directory.resolve("0-12.backup");
@@ -111,13 +112,13 @@ final class StateBackupsTest {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(newest)))
                 .isEqualTo("rw-------");
         assertThat(disk.newest(new UUID(7, 7))).as("of another cluster").isEmpty();
-        StateBackup intact = disk.newest(Fixtures.CLUSTER).orElseThrow();
+        StateExport intact = disk.newest(Fixtures.CLUSTER).orElseThrow();
         assertThat(disk.isOutdated(intact)).isFalse();
 
         byte[] bytes = Files.readAllBytes(newest);
         bytes[bytes.length / 2] ^= 1;
         Files.write(newest, bytes);
-        StateBackup older = disk.newest(Fixtures.CLUSTER).orElseThrow();
+        StateExport older = disk.newest(Fixtures.CLUSTER).orElseThrow();
         assertThat(older.state().index()).isEqualTo(11);
         assertThat(disk.isOutdated(older)).isTrue();
 
