@@ -35,7 +35,11 @@ public final class ApiClient implements AutoCloseable {
     }
 
     private ApiClient(SSLContext tls, Duration connectTimeout, HttpClient.Builder builder) {
-        http = builder.version(HttpClient.Version.HTTP_1_1).sslContext(tls).connectTimeout(connectTimeout).build();
+        http =
+                builder.version(HttpClient.Version.HTTP_1_1)
+                        .sslContext(tls)
+                        .connectTimeout(connectTimeout)
+                        .build();
     }
 
     /** The request's timeout does not cover the response's body. */
@@ -46,7 +50,10 @@ public final class ApiClient implements AutoCloseable {
     /** Fails if the whole response takes longer, or is larger, than this. */
     public Response send(URI node, Request request, Duration timeMax, long bytesMax)
             throws IOException, InterruptedException {
-        var pending = http.sendAsync(request.to(node), BodyHandlers.limiting(BodyHandlers.ofByteArray(), bytesMax));
+        var pending =
+                http.sendAsync(
+                        request.to(node),
+                        BodyHandlers.limiting(BodyHandlers.ofByteArray(), bytesMax));
         try {
             return Response.of(pending.get(timeMax.toNanos(), TimeUnit.NANOSECONDS));
         } catch (ExecutionException e) {
@@ -59,10 +66,18 @@ public final class ApiClient implements AutoCloseable {
     }
 
     /** Writes the body of a successful response into an existing file. */
-    public Response download(URI node, Request request, Path file) throws IOException, InterruptedException {
-        BodyHandler<byte[]> handler = head -> head.statusCode() / 100 == 2
-                ? BodySubscribers.mapping(BodySubscribers.ofFile(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING), _ -> new byte[0])
-                : BodySubscribers.ofByteArray();
+    public Response download(URI node, Request request, Path file)
+            throws IOException, InterruptedException {
+        BodyHandler<byte[]> handler =
+                head ->
+                        head.statusCode() / 100 == 2
+                                ? BodySubscribers.mapping(
+                                        BodySubscribers.ofFile(
+                                                file,
+                                                StandardOpenOption.WRITE,
+                                                StandardOpenOption.TRUNCATE_EXISTING),
+                                        _ -> new byte[0])
+                                : BodySubscribers.ofByteArray();
         return Response.of(http.send(request.to(node), handler));
     }
 

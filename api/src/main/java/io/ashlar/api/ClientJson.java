@@ -16,12 +16,16 @@ import tools.jackson.databind.util.StdConverter;
  * request omits its null fields, which an older node would refuse as unknown.
  */
 public final class ClientJson {
-    public static final JsonMapper MAPPER = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-            .changeDefaultPropertyInclusion(inclusion -> inclusion.withValueInclusion(JsonInclude.Include.NON_NULL))
-            .addMixIn(Addresses.class, DefaultPortals.class)
-            .addMixIn(HostPath.class, DefaultTransport.class)
-            .build();
+    public static final JsonMapper MAPPER =
+            JsonMapper.builder()
+                    .disable(
+                            DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                            DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                    .changeDefaultPropertyInclusion(
+                            inclusion -> inclusion.withValueInclusion(JsonInclude.Include.NON_NULL))
+                    .addMixIn(Addresses.class, DefaultPortals.class)
+                    .addMixIn(HostPath.class, DefaultTransport.class)
+                    .build();
 
     private ClientJson() {}
 
@@ -30,9 +34,16 @@ public final class ClientJson {
     static final class DefaultPortals extends StdConverter<Addresses, Addresses> {
         @Override
         public Addresses convert(Addresses a) {
-            return new Addresses(a.iscsi(), a.data(), a.liveness(), a.raft(), a.api(), a.nvme(),
+            return new Addresses(
+                    a.iscsi(),
+                    a.data(),
+                    a.liveness(),
+                    a.raft(),
+                    a.api(),
+                    a.nvme(),
                     Objects.requireNonNullElse(a.iscsiPortals(), List.of(a.iscsi())),
-                    Objects.requireNonNullElse(a.nvmePortals(), Stream.ofNullable(a.nvme()).toList()),
+                    Objects.requireNonNullElse(
+                            a.nvmePortals(), Stream.ofNullable(a.nvme()).toList()),
                     Objects.requireNonNullElse(a.nvmeRdmaPortals(), List.of()));
         }
     }
@@ -42,7 +53,12 @@ public final class ClientJson {
     static final class DefaultTransport extends StdConverter<HostPath, HostPath> {
         @Override
         public HostPath convert(HostPath p) {
-            return new HostPath(p.host(), p.node(), p.protocol(), p.initiatorPort(), Objects.requireNonNullElse(p.transport(), "tcp"));
+            return new HostPath(
+                    p.host(),
+                    p.node(),
+                    p.protocol(),
+                    p.initiatorPort(),
+                    Objects.requireNonNullElse(p.transport(), "tcp"));
         }
     }
 }

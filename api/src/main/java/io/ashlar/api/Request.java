@@ -21,8 +21,15 @@ public final class Request {
         http.timeout(timeout);
         switch (body) {
             case null -> http.method(method, BodyPublishers.noBody());
-            case byte[] bytes -> http.header("Content-Type", "application/octet-stream").method(method, BodyPublishers.ofByteArray(bytes));
-            default -> http.header("Content-Type", "application/json").method(method, BodyPublishers.ofByteArray(ClientJson.MAPPER.writeValueAsBytes(body)));
+            case byte[] bytes ->
+                    http.header("Content-Type", "application/octet-stream")
+                            .method(method, BodyPublishers.ofByteArray(bytes));
+            default ->
+                    http.header("Content-Type", "application/json")
+                            .method(
+                                    method,
+                                    BodyPublishers.ofByteArray(
+                                            ClientJson.MAPPER.writeValueAsBytes(body)));
         }
     }
 

@@ -32,7 +32,10 @@ public record Response(URI uri, int status, HttpHeaders headers, byte[] body) {
     public Optional<Schemas.Failure> failure() {
         try {
             return Optional.ofNullable(as(Schemas.Failure.class))
-                    .filter(failure -> failure.code() != null && failure.message() != null && failure.remedy() != null);
+                    .filter(failure ->
+                            failure.code() != null
+                                    && failure.message() != null
+                                    && failure.remedy() != null);
         } catch (JacksonException _) {
             return Optional.empty();
         }

@@ -28,7 +28,9 @@ public final class TlsContexts {
     public static SSLContext trusting(byte[] pem) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
-        for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem))) {
+        for (Certificate each :
+                CertificateFactory.getInstance("X.509")
+                        .generateCertificates(new ByteArrayInputStream(pem))) {
             store.setCertificateEntry("ca" + store.size(), each);
         }
         if (store.size() == 0) {

@@ -49,9 +49,10 @@ public final class Catalog {
     private final Repository repository;
     private final ObjectStore store;
     private final RepositoryKey key;
-private final Scheduler scheduler;
+    private final Scheduler scheduler;
 
-    Catalog(Repository repository, ObjectStore store, RepositoryKey key, Scheduler scheduler) { this.scheduler = scheduler;
+    Catalog(Repository repository, ObjectStore store, RepositoryKey key, Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.repository = repository;
         this.store = store;
         this.key = key;
@@ -239,17 +240,34 @@ private final Scheduler scheduler;
     private List<SeriesContents> read(
             List<UUID> ids, Duration patience, Consumer<SeriesContents> onRead) {
         long endNanos = scheduler.nanos() + patience.toNanos();
- ExecutorService threads = Executors.newFixedThreadPool(READS_MAX, scheduler.platformThreads("backup-list"));
- try {
-  List<Future<SeriesContents>> reads = new ArrayList<>();
-  for (UUID id : ids) { reads.add(threads.submit(() -> { SeriesContents contents = SeriesContents.of(repository.series(id)); onRead.accept(contents); return contents; })); }
-  List<SeriesContents> all = new ArrayList<>();
-  for (Future<SeriesContents> read : reads) {
-   try { all.add(scheduler.get(read, endNanos - scheduler.nanos())); }
-   catch (ExecutionException _) { all.add(Futures.await(read)); }
-   catch (TimeoutException _) { all.add(SeriesContents.unreadable(ids.get(all.size()), StorageException.unavailable("it was not read in time", "try again"))); }
-  }
-  return all; } catch (InterruptedException _) {
+        ExecutorService threads =
+                Executors.newFixedThreadPool(READS_MAX, scheduler.platformThreads("backup-list"));
+        try {
+            List<Future<SeriesContents>> reads = new ArrayList<>();
+            for (UUID id : ids) {
+                reads.add(
+                        threads.submit(() -> {
+                            SeriesContents contents = SeriesContents.of(repository.series(id));
+                            onRead.accept(contents);
+                            return contents;
+                        }));
+            }
+            List<SeriesContents> all = new ArrayList<>();
+            for (Future<SeriesContents> read : reads) {
+                try {
+                    all.add(scheduler.get(read, endNanos - scheduler.nanos()));
+                } catch (ExecutionException _) {
+                    all.add(Futures.await(read));
+                } catch (TimeoutException _) {
+                    all.add(
+                            SeriesContents.unreadable(
+                                    ids.get(all.size()),
+                                    StorageException.unavailable(
+                                            "it was not read in time", "try again")));
+                }
+            }
+            return all;
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new CancellationException("interrupted");
         } finally {

@@ -21,25 +21,31 @@ public final class Repository implements AutoCloseable {
     private final ObjectStore store;
     private final RepositoryKey key;
     private final Scheduler scheduler;
-private boolean isNew;
+    private boolean isNew;
 
-    private Repository(ObjectStore store, RepositoryKey key, Scheduler scheduler) { this.scheduler = scheduler;
+    private Repository(ObjectStore store, RepositoryKey key, Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.store = store;
         this.key = key;
     }
 
     /** Opens an existing repository. Takes ownership of the store. */
     public static Repository open(ObjectStore store, RepositoryKey key) {
-        return open(store, key, Scheduler.SYSTEM); }
+        return open(store, key, Scheduler.SYSTEM);
+    }
 
-public static Repository open(ObjectStore store, RepositoryKey key, Scheduler scheduler) { return open(store, key, scheduler, false); }
+    public static Repository open(ObjectStore store, RepositoryKey key, Scheduler scheduler) {
+        return open(store, key, scheduler, false);
+    }
 
     /** Like {@link #open}, but creates the repository if the store has none. */
     public static Repository openOrCreate(ObjectStore store, RepositoryKey key) {
         return open(store, key, Scheduler.SYSTEM, true);
     }
 
-    private static Repository open(ObjectStore store, RepositoryKey key, Scheduler scheduler, boolean mayCreate) { Repository repository = new Repository(store, key, scheduler);
+    private static Repository open(
+            ObjectStore store, RepositoryKey key, Scheduler scheduler, boolean mayCreate) {
+        Repository repository = new Repository(store, key, scheduler);
         try {
             Content.loadLibrary();
             if (mayCreate && !existsIn(store)) {

@@ -85,7 +85,9 @@ public final class ApplyBenchmark {
                                 256, new Placement(NODE, new TreeSet<>(List.of(NODE))))));
         long any = ProjectAmounts.UNLIMITED;
         for (String project : List.of(PROJECT, "other")) {
-            apply(new ProjectCommand.CreateProject(project, new ProjectAmounts(any, any, any, any)));
+            apply(
+                    new ProjectCommand.CreateProject(
+                            project, new ProjectAmounts(any, any, any, any)));
         }
         for (int i = 0; i < HOSTS; i++) {
             apply(
@@ -203,17 +205,24 @@ public final class ApplyBenchmark {
         timed("limit", new VolumeCommand.LimitVolume(volume, LIMITS));
         timed(
                 "map",
-                new HostCommand.MapWithMode(MappingTarget.host("iqn.h0"), volume, -1, EXCLUSIVE, true));
-        timed("snapshot", SnapshotCommand.TakeSnapshots.at(new TreeMap<>(Map.of(volume, 1L)), "s", 1));
+                new HostCommand.MapWithMode(
+                        MappingTarget.host("iqn.h0"), volume, -1, EXCLUSIVE, true));
+        timed(
+                "snapshot",
+                SnapshotCommand.TakeSnapshots.at(new TreeMap<>(Map.of(volume, 1L)), "s", 1));
         var clone =
                 new VolumeId(
-                        timed("clone", new SnapshotCommand.CloneVolume("clone", volume, 1, OWNER, -1)));
+                        timed(
+                                "clone",
+                                new SnapshotCommand.CloneVolume("clone", volume, 1, OWNER, -1)));
         timed("rename", new VolumeCommand.RenameVolume(clone, "clone", "renamed"));
         timed("trash", new VolumeCommand.TrashVolume(clone, 1, 1));
         timed("purge", new VolumeCommand.PurgeVolume(clone, 1));
         timed("delete snapshot", new SnapshotCommand.DeleteSnapshot(volume, 1));
         timed("unmap", new HostCommand.UnmapVolume("iqn.h0", volume));
-        timed("delete volume", new HostCommand.KeepMappings(new VolumeCommand.DeleteVolume(volume, 1)));
+        timed(
+                "delete volume",
+                new HostCommand.KeepMappings(new VolumeCommand.DeleteVolume(volume, 1)));
         timed("create host", new HostCommand.CreateHost("iqn.new"));
         timed("delete host", new HostCommand.DeleteHost("iqn.new"));
     }
@@ -228,7 +237,9 @@ public final class ApplyBenchmark {
     }
 
     private long timed(String name, Command change) {
-        Command command = new AccessCommand.Administer(request(), new ProjectCommand.InProject(PROJECT, change));
+        Command command =
+                new AccessCommand.Administer(
+                        request(), new ProjectCommand.InProject(PROJECT, change));
         long start = System.nanoTime();
         long value = apply(command);
         nanos.computeIfAbsent(name, _ -> new ArrayList<>()).add(System.nanoTime() - start);

@@ -6,9 +6,9 @@ import java.util.BitSet;
 /**
  * The checksums of consecutive blocks on a device, which scrub compares between replicas.
  *
- * @param checksums each block's CRC-32C: {@link io.ashlar.common.data.Crc32c#OF_ZERO_BLOCK} if it reads
- *     as zeros, {@link Blocks#ABSENT} if the layer lacks it, and undefined if it is corrupt. Must
- *     not be modified
+ * @param checksums each block's CRC-32C: {@link io.ashlar.common.data.Crc32c#OF_ZERO_BLOCK} if it
+ *     reads as zeros, {@link Blocks#ABSENT} if the layer lacks it, and undefined if it is corrupt.
+ *     Must not be modified
  * @param damaged the indexes of the blocks that are unreadable or do not match their checksum. Must
  *     not be modified
  */

@@ -228,7 +228,9 @@ public final class Main implements Runnable {
         JsonNode json = connection.client().get("/v1/audit?limit=" + limit);
         connection.print(
                 json,
-                () -> AuditText.entries(List.of(ClusterClient.convert(json, Schemas.Audit[].class))));
+                () ->
+                        AuditText.entries(
+                                List.of(ClusterClient.convert(json, Schemas.Audit[].class))));
     }
 
     @Command(
@@ -241,7 +243,9 @@ public final class Main implements Runnable {
                 json,
                 () ->
                         AuditText.events(
-                                List.of(ClusterClient.convert(json, Schemas.ClusterEvent[].class))));
+                                List.of(
+                                        ClusterClient.convert(
+                                                json, Schemas.ClusterEvent[].class))));
     }
 
     @Command(
@@ -250,8 +254,7 @@ public final class Main implements Runnable {
                     "Start a job that rebalances data over the nodes; this also happens"
                             + " automatically.")
     void rebalance(@Mixin Connection connection) {
-        JobCommand.start(
-                connection, new Schemas.StartJob("REBALANCE", null, null, null, null));
+        JobCommand.start(connection, new Schemas.StartJob("REBALANCE", null, null, null, null));
     }
 
     @Command(

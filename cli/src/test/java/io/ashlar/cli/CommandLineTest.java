@@ -630,10 +630,7 @@ class CommandLineTest {
                         .replace("%s", one.replace("%s", io));
         String text =
                 TopCommand.text(
-                        MAPPER.readValue(activity, Schemas.Activity.class),
-                        20,
-                        false,
-                        width);
+                        MAPPER.readValue(activity, Schemas.Activity.class), 20, false, width);
         assertThat(text.lines().skip(1)).allMatch(line -> line.length() <= width);
         assertThat(text).contains("database", "READS/S", width < 60 ? "" : "WRITES/S");
         assertThat(text.contains("OTHERS/S")).isEqualTo(width > 100);

@@ -195,6 +195,9 @@ final class FormatInventory {
 
     /** Without packages, and a command without its feature, so that a class can move. */
     private static String nameOf(Type type) {
-        return type.getTypeName().replaceAll("\\b([a-z]+\\.)+", "").replaceAll("\\w+Command[$]", "Command.").replace('$', '.');
+        return type.getTypeName()
+                .replaceAll("\\b([a-z]+\\.)+", "")
+                .replaceAll("\\w+Command[$]", "Command.")
+                .replace('$', '.');
     }
 }

@@ -42,9 +42,15 @@ class ModuleBoundariesTest {
     private static final String CLI = "io.ashlar.cli..";
 
     /** The subpackages that belong to the interface of a data-path module. */
-private static final String[] OFFERED = {"io.ashlar..transport..", "io.ashlar.*.service", "io.ashlar.*.rules", "io.ashlar.volume.memory", "io.ashlar.volume.statistics"};
+    private static final String[] OFFERED = {
+        "io.ashlar..transport..",
+        "io.ashlar.*.service",
+        "io.ashlar.*.rules",
+        "io.ashlar.volume.memory",
+        "io.ashlar.volume.statistics"
+    };
 
-private static JavaClasses ours;
+    private static JavaClasses ours;
 
     @BeforeAll
     static void readClasses() {
@@ -77,8 +83,22 @@ private static JavaClasses ours;
         mayUse(CHUNK_STORE, COMMON).check(ours);
         mayUse(REPLICATION, COMMON, SECURITY, CHUNK_STORE, METADATA).check(ours);
         mayUse(VOLUME, COMMON, METADATA, REPLICATION).check(ours);
-        mayUse(ISCSI, COMMON, "io.ashlar.volume", "io.ashlar.volume.transport", "io.ashlar.volume.memory", "io.ashlar.volume.statistics").check(ours);
-        mayUse(NVME, COMMON, "io.ashlar.volume", "io.ashlar.volume.transport", "io.ashlar.volume.memory", "io.ashlar.volume.statistics").check(ours);
+        mayUse(
+                        ISCSI,
+                        COMMON,
+                        "io.ashlar.volume",
+                        "io.ashlar.volume.transport",
+                        "io.ashlar.volume.memory",
+                        "io.ashlar.volume.statistics")
+                .check(ours);
+        mayUse(
+                        NVME,
+                        COMMON,
+                        "io.ashlar.volume",
+                        "io.ashlar.volume.transport",
+                        "io.ashlar.volume.memory",
+                        "io.ashlar.volume.statistics")
+                .check(ours);
         mayUse(CONTROL, COMMON, SECURITY, API, BACKUP, METADATA, CHUNK_STORE, REPLICATION, VOLUME)
                 .check(ours);
         mayUse(HTTP, COMMON, SECURITY, API, BACKUP, METADATA, CONTROL).check(ours);
@@ -100,8 +120,6 @@ private static JavaClasses ours;
         mayUse(CLI, COMMON, SECURITY, API, BACKUP).check(ours);
     }
 
-
-
     /** Protects the layers: what a package is made of does not know it. */
     @Test
     void packagesFormNoCycle() {
@@ -114,19 +132,26 @@ private static JavaClasses ours;
         Map<Path, Long> files = new TreeMap<>();
         for (Path parent : List.of(Path.of(".."), Path.of("../integrations"))) {
             try (Stream<Path> modules = Files.list(parent)) {
-                for (Path sources : modules.map(module -> module.resolve("src")).filter(Files::isDirectory).toList()) {
+                for (Path sources :
+                        modules.map(module -> module.resolve("src"))
+                                .filter(Files::isDirectory)
+                                .toList()) {
                     try (Stream<Path> all = Files.walk(sources)) {
-                        all.filter(file -> file.toString().endsWith(".java")).forEach(file -> files.merge(file.getParent(), 1L, Long::sum));
+                        all.filter(file -> file.toString().endsWith(".java"))
+                                .forEach(file -> files.merge(file.getParent(), 1L, Long::sum));
                     }
                 }
             }
         }
-        assertThat(files).isNotEmpty().allSatisfy((directory, count) -> assertThat(count).as("%s", directory).isLessThanOrEqualTo(30));
+        assertThat(files)
+                .isNotEmpty()
+                .allSatisfy((directory, count) ->
+                        assertThat(count).as("%s", directory).isLessThanOrEqualTo(30));
     }
 
     /**
-     * Protects what a module keeps to itself: others use its root package and {@link #OFFERED} only, and of the control
-     * plane what it knows and does, not how that is replicated.
+     * Protects what a module keeps to itself: others use its root package and {@link #OFFERED}
+     * only, and of the control plane what it knows and does, not how that is replicated.
      */
     @Test
     void subPackagesArePrivateToTheirModule() {
@@ -143,8 +168,7 @@ private static JavaClasses ours;
                 .that(not(resideInAPackage(module + "..")))
                 .should()
                 .dependOnClassesThat(
-                        resideInAPackage(subPackages)
-                                .and(not(resideInAnyPackage(OFFERED))))
+                        resideInAPackage(subPackages).and(not(resideInAnyPackage(OFFERED))))
                 .allowEmptyShould(true);
     }
 
@@ -172,11 +196,29 @@ private static JavaClasses ours;
     /** Protects determinism: a node gets time and randomness only through the types of common. */
     @Test
     void timeAndRandomnessAreGiven() {
-        var daemon = resideInAnyPackage(API, SECURITY, BACKUP, METADATA, CHUNK_STORE, REPLICATION, VOLUME, ISCSI, NVME, CONTROL, HTTP, NODE);
+        var daemon =
+                resideInAnyPackage(
+                        API,
+                        SECURITY,
+                        BACKUP,
+                        METADATA,
+                        CHUNK_STORE,
+                        REPLICATION,
+                        VOLUME,
+                        ISCSI,
+                        NVME,
+                        CONTROL,
+                        HTTP,
+                        NODE);
         noClasses().that(daemon).should().callMethod(System.class, "nanoTime").check(ours);
         noClasses().that(daemon).should().callMethod(System.class, "currentTimeMillis").check(ours);
         noClasses().that(daemon).should().callMethod(java.time.Instant.class, "now").check(ours);
-        noClasses().that(daemon).should().accessClassesThat().areAssignableTo(Random.class).check(ours);
+        noClasses()
+                .that(daemon)
+                .should()
+                .accessClassesThat()
+                .areAssignableTo(Random.class)
+                .check(ours);
     }
 
     /** Protects the mover of RocksDB and of the consensus engine: one module knows each. */

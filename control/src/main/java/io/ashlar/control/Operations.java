@@ -131,7 +131,9 @@ public final class Operations {
             ControlAccess control,
             LocalNode local,
             Peers peers,
-            PeerClient.Connector connector, Repositories access, Optional<ApiSecurity> security) {
+            PeerClient.Connector connector,
+            Repositories access,
+            Optional<ApiSecurity> security) {
         this.control = control;
         this.local = local;
         this.security = security;
@@ -184,7 +186,6 @@ public final class Operations {
         hostGroups = new HostGroupOperations(control, unmapping, mapper);
         paths = new PathOperations(control, local, peers);
 
-        
         repositories = new RepositoryOperations(control, local, peers, keys, access);
         backups = new BackupOperations(control, access);
         policies = new PolicyOperations(control);

@@ -39,7 +39,8 @@ class ControlPlaneRepairIT {
     @Test
     void aVoterWithoutItsLogHasNoVoteUntilItHasCaughtUp() throws IOException {
         try (LocalCluster cluster = LocalCluster.ofThree(root, 1000, 100)) {
-            cluster.applied(cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
+            cluster.applied(
+                    cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
             cluster.stop(3);
             cluster.wipe(3);
             Voter leader = cluster.voters.get(cluster.leader() - 1);
@@ -69,7 +70,8 @@ class ControlPlaneRepairIT {
     @Test
     void severalNodesFollowWithoutAVote() {
         try (LocalCluster cluster = LocalCluster.ofThreeAndFollowers(root, 1, 1000, 100)) {
-            cluster.applied(cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
+            cluster.applied(
+                    cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
             MetadataServer fourth = cluster.servers.get(4);
             await().atMost(30, TimeUnit.SECONDS)
                     .until(() -> fourth.status().role() == EngineStatus.Role.LISTENER);
@@ -84,7 +86,8 @@ class ControlPlaneRepairIT {
             assertThat(List.of(4, 5))
                     .allMatch(node ->
                             cluster.client(leader.node().value()).isFollowing(new NodeId(node)));
-            cluster.applied(cluster.leader(), new HostCommand.CreateHost("iqn.2026-01.example:last"));
+            cluster.applied(
+                    cluster.leader(), new HostCommand.CreateHost("iqn.2026-01.example:last"));
             await().atMost(30, TimeUnit.SECONDS)
                     .until(() ->
                             cluster.servers.values().stream()

@@ -135,7 +135,8 @@ class JoinsIT {
 
             cluster.start(first, false);
             cluster.start(second, false);
-            cluster.applied(cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
+            cluster.applied(
+                    cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
             if (restarts) {
                 cluster.start(4, false).follow();
             }

@@ -156,7 +156,8 @@ class MetadataServerIT {
             List<Voter> places = new ArrayList<>(cluster.voters);
             places.set(moved - 1, LocalCluster.voters(moved).getLast());
             cluster.startAt(moved, places);
-            Command here = new ClusterCommand.RegisterNode(Fixture.nodeAt(places.get(moved - 1), 10));
+            Command here =
+                    new ClusterCommand.RegisterNode(Fixture.nodeAt(places.get(moved - 1), 10));
             // As a node does, until its view shows it.
             await().atMost(60, TimeUnit.SECONDS)
                     .until(
@@ -226,7 +227,8 @@ class MetadataServerIT {
             await().atMost(40, TimeUnit.SECONDS)
                     .until(() -> cluster.client(2).isLeader() && !deaf.client().isLeader());
             cluster.applied(
-                    3, new ClusterCommand.RegisterNode(Fixture.nodeAt(cluster.voters.getFirst(), 10)));
+                    3,
+                    new ClusterCommand.RegisterNode(Fixture.nodeAt(cluster.voters.getFirst(), 10)));
             assertThat(cluster.halts).isEmpty();
         }
     }

@@ -51,7 +51,10 @@ class OverfullStateIT {
                         i ->
                                 new JobCommand.ChangeJob(
                                         jobs[i], JobCommand.ChangeJob.Wish.PAUSE, Fixture.STAMP));
-                applied(cluster, leader, i -> new VolumeCommand.DeleteVolume(new VolumeId(clones[i]), 1));
+                applied(
+                        cluster,
+                        leader,
+                        i -> new VolumeCommand.DeleteVolume(new VolumeId(clones[i]), 1));
             }
             IntStream.rangeClosed(1, 3).forEach(cluster::barrierHeld);
             ControlState expected = cluster.client(1).state();

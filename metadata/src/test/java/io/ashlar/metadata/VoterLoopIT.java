@@ -28,10 +28,12 @@ final class VoterLoopIT {
     @Test
     void theFirstTransferSkipsAVoterThatHasJustFailed(@TempDir Path root) {
         try (LocalCluster cluster = LocalCluster.ofThree(root, 1000, 100)) {
-            cluster.applied(cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
+            cluster.applied(
+                    cluster.leader(), new ClusterCommand.InitializeCluster(cluster.clusterId));
             for (Voter voter : cluster.voters) {
                 cluster.applied(
-                        cluster.leader(), new ClusterCommand.RegisterNode(Fixture.nodeAt(voter, 10)));
+                        cluster.leader(),
+                        new ClusterCommand.RegisterNode(Fixture.nodeAt(voter, 10)));
             }
             NodeId leader = new NodeId(cluster.leader());
             MetadataServer server = cluster.servers.get(leader.value());

@@ -21,7 +21,8 @@ public final class LocalRead implements Shard.Cancellable {
      * @param primaries the fallback if the secondary declines
      * @param shard runs {@code done}
      */
-    public LocalRead(PgRequest.Read read, BlockGroups primaries, Shard shard, Consumer<PgReply> done) {
+    public LocalRead(
+            PgRequest.Read read, BlockGroups primaries, Shard shard, Consumer<PgReply> done) {
         this.read = read;
         this.primaries = primaries;
         this.shard = shard;

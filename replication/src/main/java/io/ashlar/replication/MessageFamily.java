@@ -14,7 +14,8 @@ public interface MessageFamily {
     /**
      * Decodes a body. The buffer holds exactly the body.
      *
-     * @throws io.ashlar.common.data.WireFormatException if it is malformed; the stream is then closed
+     * @throws io.ashlar.common.data.WireFormatException if it is malformed; the stream is then
+     *     closed
      */
     PeerMessage decode(int type, ByteBuf body);
 

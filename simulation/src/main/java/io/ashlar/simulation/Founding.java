@@ -50,7 +50,11 @@ record Founding(
     }
 
     static Founding of(
-            Options options, int site, SimWorld world, SimControlLog log, Collection<SimNode> nodes) {
+            Options options,
+            int site,
+            SimWorld world,
+            SimControlLog log,
+            Collection<SimNode> nodes) {
         log.applySurely(new ClusterCommand.InitializeCluster(new UUID(site, world.seed())));
         ClusterSettings settings = ReplicationProgram.healing(world.seed());
         log.applySurely(
@@ -60,7 +64,8 @@ record Founding(
                         options.cached() ? settings.withAway(Duration.ofMinutes(10)) : settings));
         for (SimNode node : nodes) {
             log.applySurely(
-                    new ClusterCommand.Announce(new ClusterCommand.RegisterNode(node.record()), node.build()));
+                    new ClusterCommand.Announce(
+                            new ClusterCommand.RegisterNode(node.record()), node.build()));
         }
         log.applySurely(new ClusterCommand.FinalizeUpgrade(options.operation().firstFormat()));
         createPools(options, world, log, nodes.stream().map(SimNode::id).toList());
@@ -80,8 +85,7 @@ record Founding(
                             owners.get(i % owners.size()).record().process(),
                             i);
             boolean isCached = options.cached() && i == 0;
-            VolumeId volume =
-                    created(log, isCached ? create.with(Durability.REPLICATED) : create);
+            VolumeId volume = created(log, isCached ? create.with(Durability.REPLICATED) : create);
             volumes.add(volume);
             for (int chunk = 0; chunk < options.load().chunksPerVolume(); chunk++) {
                 regions.addAll(Region.ofChunk(volume, chunk));

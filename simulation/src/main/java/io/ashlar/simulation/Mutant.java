@@ -72,7 +72,8 @@ public record Mutant(
     }
 
     /** A rule of iSCSI sessions is off. */
-    public static Mutant of(SessionRules.Rule rule, String breaks, Scenario scenario, int seedsMax) {
+    public static Mutant of(
+            SessionRules.Rule rule, String breaks, Scenario scenario, int seedsMax) {
         return new Mutant(
                 word(rule),
                 breaks,
@@ -88,7 +89,8 @@ public record Mutant(
     }
 
     /** A rule of the control loop is off. */
-    public static Mutant of(HealingRules.Rule rule, String breaks, Scenario scenario, int seedsMax) {
+    public static Mutant of(
+            HealingRules.Rule rule, String breaks, Scenario scenario, int seedsMax) {
         return new Mutant(
                 word(rule),
                 breaks,

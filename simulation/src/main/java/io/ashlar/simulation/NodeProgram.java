@@ -55,9 +55,11 @@ public interface NodeProgram {
         }
 
         /** Present if the program serves volumes. */
-default Optional<VolumeMoves> moves() { return Optional.empty(); }
+        default Optional<VolumeMoves> moves() {
+            return Optional.empty();
+        }
 
-/** Hands a volume over to another node, if the program supports that. */
+        /** Hands a volume over to another node, if the program supports that. */
         default void move(VolumeId volume, NodeId to) {}
 
         /** The fence certificates that it has left for a volume. */

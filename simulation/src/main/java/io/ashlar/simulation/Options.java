@@ -132,9 +132,31 @@ public record Options(
         }
 
         /** Two small volumes that nothing uses. */
- public static Load idle() { return new Load(2, 0, HostStyle.MULTIPATH, HostStyle.MULTIPATH, 3, 0, MILLI, 0, SimWorld.SECOND, 0, false, 0, 0, false, false, false, false, false, false, Focus.NONE); }
+        public static Load idle() {
+            return new Load(
+                    2,
+                    0,
+                    HostStyle.MULTIPATH,
+                    HostStyle.MULTIPATH,
+                    3,
+                    0,
+                    MILLI,
+                    0,
+                    SimWorld.SECOND,
+                    0,
+                    false,
+                    0,
+                    0,
+                    false,
+                    false,
+                    false,
+                    false,
+                    false,
+                    false,
+                    Focus.NONE);
+        }
 
-/** With two hosts that contend for an extra volume. */
+        /** With two hosts that contend for an extra volume. */
         public Load foughtOver() {
             return changed(next -> next.rivals = true);
         }

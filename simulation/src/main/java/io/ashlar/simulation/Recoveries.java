@@ -75,7 +75,8 @@ final class Recoveries {
         opened.forEach(replicas -> replicas.adopt(state));
         if (state.recovery().isOpen()) {
             cluster.submit(
-                    new ClusterCommand.ReleaseVolumes(List.copyOf(state.recovery().held().keySet())));
+                    new ClusterCommand.ReleaseVolumes(
+                            List.copyOf(state.recovery().held().keySet())));
             world.after(
                     world.random().between(0, OPEN_NANOS_MAX),
                     () -> cluster.submit(new ClusterCommand.FinishRecovery()));

@@ -50,7 +50,8 @@ final class Replanner {
         Pool pool = random.pick(List.copyOf(cluster.log().newest().pools().values()));
         int groups = pool.pgCount() * (random.chance(0.8) ? 2 : 4);
         if (groups <= GROUPS_MAX) {
-            Outcome outcome = cluster.log().applyNow(new ClusterCommand.SplitPool(pool.id(), groups));
+            Outcome outcome =
+                    cluster.log().applyNow(new ClusterCommand.SplitPool(pool.id(), groups));
             cluster.world().trace("pool %s is split into %d: %s", pool.name(), groups, outcome);
         }
     }
@@ -59,7 +60,9 @@ final class Replanner {
     void changeReplicas() {
         Pool pool = random.pick(List.copyOf(cluster.log().newest().pools().values()));
         int replicas = 2 + random.nextInt(Math.min(cluster.nodes().size(), 4) - 1);
-        cluster.log().applyNow(new ClusterCommand.SetReplicas(pool.id(), replicas, 1 + random.nextInt(2)));
+        cluster.log()
+                .applyNow(
+                        new ClusterCommand.SetReplicas(pool.id(), replicas, 1 + random.nextInt(2)));
     }
 
     /** Moves a replica, and reverts that shortly after. */
@@ -154,6 +157,7 @@ final class Replanner {
     }
 
     private void submit(PgConfig group, Placement wanted) {
-        cluster.log().applyNow(new ClusterCommand.RetargetGroup(group.id(), group.placement(), wanted));
+        cluster.log()
+                .applyNow(new ClusterCommand.RetargetGroup(group.id(), group.placement(), wanted));
     }
 }

@@ -41,7 +41,8 @@ public final class ReplicationProgram implements NodeProgram {
     private final ReplicationSettings settings;
     private final @Nullable HealingRules healing;
     private boolean measuresLatency;
-private BiFunction<SimProcess, SimMetadata, ExternalImages> images = (process, _) -> new SimImages(process);
+    private BiFunction<SimProcess, SimMetadata, ExternalImages> images =
+            (process, _) -> new SimImages(process);
 
     /** Without a control loop: targets change only by injected commands. */
     public ReplicationProgram(PgRules rules, ReplicationSettings settings) {
@@ -65,9 +66,13 @@ private BiFunction<SimProcess, SimMetadata, ExternalImages> images = (process, _
     }
 
     /** Replaces the model of external images. Call before the first node starts. */
-    public ReplicationProgram withImages(BiFunction<SimProcess, SimMetadata, ExternalImages> others) { images = others; return this; }
+    public ReplicationProgram withImages(
+            BiFunction<SimProcess, SimMetadata, ExternalImages> others) {
+        images = others;
+        return this;
+    }
 
-/** A control loop for half of the seeds. */
+    /** A control loop for half of the seeds. */
     public static boolean heals(long seed) {
         return new SimRandom(seed ^ 0x6C62272EL).chance(0.5);
     }
@@ -145,7 +150,8 @@ private BiFunction<SimProcess, SimMetadata, ExternalImages> images = (process, _
                         rules,
                         transport,
                         metadata,
-                        new VolumeCiphers(() -> SimKeys.CLUSTER), images.apply(process, metadata),
+                        new VolumeCiphers(() -> SimKeys.CLUSTER),
+                        images.apply(process, metadata),
                         devices,
                         loops,
                         process.shard("liveness"),

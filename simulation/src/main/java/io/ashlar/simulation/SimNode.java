@@ -237,7 +237,8 @@ final class SimNode {
                 asked = true;
                 metadata.submit(
                         new ClusterCommand.Announce(
-                                new ClusterCommand.RegisterNode(record.withDevices(capacities(working))),
+                                new ClusterCommand.RegisterNode(
+                                        record.withDevices(capacities(working))),
                                 build),
                         shard,
                         _ -> shard.schedule(REGISTER_RETRY_NANOS, () -> asked = false));

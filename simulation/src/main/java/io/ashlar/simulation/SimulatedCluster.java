@@ -98,12 +98,15 @@ public final class SimulatedCluster
     private boolean isRecovering;
     private boolean isHealing;
 
-    public SimulatedCluster(long seed, Options options, NodeProgram program, boolean tracing) { this(new SimWorld(seed, tracing), 1, options, program); }
+    public SimulatedCluster(long seed, Options options, NodeProgram program, boolean tracing) {
+        this(new SimWorld(seed, tracing), 1, options, program);
+    }
 
     /**
      * @param site distinguishes the clusters of one world
      */
-    public SimulatedCluster(SimWorld world, int site, Options options, NodeProgram program) { this.world = world;
+    public SimulatedCluster(SimWorld world, int site, Options options, NodeProgram program) {
+        this.world = world;
         this.options = options;
         this.program = program;
         this.network = new SimNetwork(world, options.network());
@@ -390,8 +393,10 @@ public final class SimulatedCluster
         if (isHealing) {
             return;
         }
-        log.applySurely(new ClusterCommand.LimitPool(log.newest().pools().firstKey(), randomLimits()));
-        volumes.forEach(volume -> log.applySurely(new VolumeCommand.LimitVolume(volume, randomLimits())));
+        log.applySurely(
+                new ClusterCommand.LimitPool(log.newest().pools().firstKey(), randomLimits()));
+        volumes.forEach(
+                volume -> log.applySurely(new VolumeCommand.LimitVolume(volume, randomLimits())));
         world.after(world.random().between(100 * SimWorld.MILLI, LIMITS_NANOS), this::limit);
     }
 
@@ -409,7 +414,9 @@ public final class SimulatedCluster
         camera.snapshots()
                 .change(
                         List.of(volume),
-                        held -> new VolumeCommand.HardenVolume(volume, held.getOrDefault(volume, 0L)),
+                        held ->
+                                new VolumeCommand.HardenVolume(
+                                        volume, held.getOrDefault(volume, 0L)),
                         camera.shard(),
                         outcome -> world.trace("%s promises more: %s", volume, outcome));
         world.after(SimWorld.SECOND, this::harden);
@@ -495,9 +502,11 @@ public final class SimulatedCluster
         return log;
     }
 
-    public FaultInjector faults() { return faults; }
+    public FaultInjector faults() {
+        return faults;
+    }
 
-public Convergence convergence() {
+    public Convergence convergence() {
         return convergence;
     }
 
@@ -879,9 +888,10 @@ public Convergence convergence() {
             log.newest()
                     .pools()
                     .keySet()
-                    .forEach(pool -> log.applySurely(new ClusterCommand.LimitPool(pool, QosLimits.NONE)));
-            volumes.forEach(
-                    volume -> log.applySurely(new VolumeCommand.LimitVolume(volume, QosLimits.NONE)));
+                    .forEach(pool ->
+                            log.applySurely(new ClusterCommand.LimitPool(pool, QosLimits.NONE)));
+            volumes.forEach(volume ->
+                    log.applySurely(new VolumeCommand.LimitVolume(volume, QosLimits.NONE)));
         }
         world.trace("--- everything heals");
         if (poolChanger != null) {

@@ -136,10 +136,12 @@ public final class VolumeProgram implements NodeProgram {
             }
 
             @Override
-            public Optional<VolumeMoves> moves() { return Optional.of(volumes.moves()); }
+            public Optional<VolumeMoves> moves() {
+                return Optional.of(volumes.moves());
+            }
 
-@Override
-public void move(VolumeId volume, NodeId to) {
+            @Override
+            public void move(VolumeId volume, NodeId to) {
                 volumes.moves()
                         .move(
                                 volume,

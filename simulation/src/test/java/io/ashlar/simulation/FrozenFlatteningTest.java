@@ -81,7 +81,8 @@ final class FrozenFlatteningTest {
             }
             var kind = new JobKind.Flatten(clone, volumes.record(clone).layers().since());
             long job =
-                    volumes.apply(new JobCommand.StartJob(kind, new JobStamp(owner.node(), 0, true)));
+                    volumes.apply(
+                            new JobCommand.StartJob(kind, new JobStamp(owner.node(), 0, true)));
             world.runFor(STALL / 2);
             long frozen = volumes.record(clone).layer();
             volumes.snapshot(clone, "before");

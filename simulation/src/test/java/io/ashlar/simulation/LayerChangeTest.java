@@ -121,7 +121,8 @@ final class LayerChangeTest {
         delayReadsInFlight();
 
         volumes.write(volume, 0, LATER);
-        volumes.apply(new SnapshotCommand.DeleteSnapshot(volume, volumes.snapshot(volume, "second")));
+        volumes.apply(
+                new SnapshotCommand.DeleteSnapshot(volume, volumes.snapshot(volume, "second")));
         world.runFor(5 * SECOND);
 
         assertThat(volumes.read(volume, volumes.record(volume).layer(), 0))

@@ -139,7 +139,8 @@ final class SlowComponentTest {
         var placement = new Placement(OTHER, first.targets());
         cluster.log()
                 .applySurely(
-                        new ClusterCommand.CreatePool("new", 3, 2, Collections.nCopies(4, placement)));
+                        new ClusterCommand.CreatePool(
+                                "new", 3, 2, Collections.nCopies(4, placement)));
         cluster.world().runFor(REACTION);
 
         assertThat(cluster.newest().groupsOf(added.pool()))

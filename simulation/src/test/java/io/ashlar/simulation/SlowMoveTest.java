@@ -97,7 +97,8 @@ final class SlowMoveTest {
         Pool like = state.pools().firstEntry().getValue();
         List<Placement> groups =
                 state.placementGroups().values().stream().map(PgConfig::placement).toList();
-        cluster.submit(new ClusterCommand.CreatePool("other", like.replicas(), like.inSyncMin(), groups));
+        cluster.submit(
+                new ClusterCommand.CreatePool("other", like.replicas(), like.inSyncMin(), groups));
         return cluster.log().newest().pools().lastKey();
     }
 
@@ -105,7 +106,8 @@ final class SlowMoveTest {
     private static void endCopyPoints(SimulatedCluster cluster, VolumeId volume) {
         for (CopyPointRecord point : record(cluster, volume).layers().copyPoints().values()) {
             cluster.submit(
-                    new SnapshotCommand.EndCopyPoint(volume, point.contents().layer(), point.isOver()));
+                    new SnapshotCommand.EndCopyPoint(
+                            volume, point.contents().layer(), point.isOver()));
         }
     }
 }

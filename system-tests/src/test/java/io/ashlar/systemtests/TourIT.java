@@ -64,7 +64,11 @@ final class TourIT {
         north.run("ashlar volume create scratch --size 16MiB --any-host");
         for (int node = 1; node <= DevCluster.NODES; node++) {
             String url = north.cluster.url(node, north.lun("scratch"));
-            assertThat(north.run("iscsi-test-cu --dataloss --test=SCSI.Write16.Simple,SCSI.Read16.Simple " + url)).containsPattern("tests +2 +2 +2 +0");
+            assertThat(
+                            north.run(
+                                    "iscsi-test-cu --dataloss --test=SCSI.Write16.Simple,SCSI.Read16.Simple "
+                                            + url))
+                    .containsPattern("tests +2 +2 +2 +0");
         }
     }
 
@@ -80,24 +84,35 @@ final class TourIT {
         north.writeRandom("db", 0, MIB);
 
         north.run("ashlar backup restore offsite nightly --suffix .restored");
-        assertThat(north.checksums("db.restored")).isEqualTo(saved).isNotEqualTo(north.checksums("db"));
+        assertThat(north.checksums("db.restored"))
+                .isEqualTo(saved)
+                .isNotEqualTo(north.checksums("db"));
     }
 
     @Test
     @Order(3)
     void theCsiDriverWorksWithinItsProject() throws Exception {
         north.run("ashlar project create acme --volumes 1");
-        Files.writeString(files.resolve("token"), json("ashlar token create csi --role operator --project acme").path("secret").asString());
+        Files.writeString(
+                files.resolve("token"),
+                json("ashlar token create csi --role operator --project acme")
+                        .path("secret")
+                        .asString());
         Files.copy(north.cluster.directory().resolve("node1/tls/ca.crt"), files.resolve("ca.crt"));
-        List<String> nodes = IntStream.rangeClosed(1, DevCluster.NODES).mapToObj(node -> north.cluster.apiUrl(node).replace("http:", "https:")).toList();
+        List<String> nodes =
+                IntStream.rangeClosed(1, DevCluster.NODES)
+                        .mapToObj(node -> north.cluster.apiUrl(node).replace("http:", "https:"))
+                        .toList();
         try (var controller = new ControllerProcess(files, "controller", nodes)) {
             Sidecars csi = controller.sidecars();
             Volume volume = csi.create(Sidecars.claim("claim", MIB));
-            assertThat(csi.publish(volume, "node:a", Sidecars.readWriteOnce("ext4"))).containsKey("lun");
+            assertThat(csi.publish(volume, "node:a", Sidecars.readWriteOnce("ext4")))
+                    .containsKey("lun");
             assertThat(north.api().volume("acme:claim").path("mappings")).hasSize(1);
 
             String tenant = "ASHLAR_TOKEN=$(cat token) ";
-            assertThat(json(tenant + "ashlar volume list").findValuesAsString("name")).containsExactly("claim");
+            assertThat(json(tenant + "ashlar volume list").findValuesAsString("name"))
+                    .containsExactly("claim");
             north.assertRefuses(tenant + "ashlar volume create more --size 1MiB", "quota");
 
             csi.unpublish(volume, "node:a");
@@ -111,7 +126,9 @@ final class TourIT {
     void theConsoleShowsTheVolumes() throws Exception {
         try (var browser = new Browser("127.0.0.", files)) {
             browser.open(north.cluster.apiUrl(1).replace("http:", "https:") + "/");
-            browser.type("API token", JsonMapper.shared().readTree(north.loginFile()).path("token").asString());
+            browser.type(
+                    "API token",
+                    JsonMapper.shared().readTree(north.loginFile()).path("token").asString());
             browser.click("Log in");
             browser.awaitText(".tiles", "Nodes up 3 of 3");
             browser.click("Volumes");

@@ -247,8 +247,7 @@ final class FakeLog {
                     VolumeCommand.RenameVolume _,
                     VolumeCommand.LimitVolume _,
                     ClusterCommand.LimitPool _ -> {
-                Result result =
-                        ControlStateMachine.apply(newest(), newest().index() + 1, command);
+                Result result = ControlStateMachine.apply(newest(), newest().index() + 1, command);
                 history.add(result.state());
                 world.nodes.values().forEach(node -> node.metadata.onAppended());
                 yield result.outcome();

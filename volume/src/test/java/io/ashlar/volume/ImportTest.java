@@ -57,7 +57,8 @@ class ImportTest {
 
     private void finish() {
         change(held ->
-                new VolumeCommand.FinishImport(volume, held.get(volume), STREAM, "", new UUID(0, 0), 0));
+                new VolumeCommand.FinishImport(
+                        volume, held.get(volume), STREAM, "", new UUID(0, 0), 0));
     }
 
     private Sent write(Front front, int value) {

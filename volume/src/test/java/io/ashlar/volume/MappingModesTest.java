@@ -169,7 +169,8 @@ class MappingModesTest {
         IoRequest copy = copy(copyPoint(writer, volume), other);
         assertThat(restricted.sendUntilTaken(copy).result).isEqualTo(IoResult.DONE);
 
-        world.log.apply(new ProjectCommand.CreateProject("acme", new ProjectAmounts(1 << 20, 1, 0, 0)));
+        world.log.apply(
+                new ProjectCommand.CreateProject("acme", new ProjectAmounts(1 << 20, 1, 0, 0)));
         world.log.apply(
                 new VolumeCommand.RenameVolume(
                         other, world.log.newest().volumes().get(other).name(), "acme:db"));

@@ -114,7 +114,11 @@ final class AshlarCluster {
                 security.isEmpty()
                         ? Optional.empty()
                         : Optional.of(Login.read(directory.resolve("login.json")));
-        this.client = new ApiClient(login.map(saved -> ClusterTrust.of(Pem.certificate(saved.ca)).context()).orElseGet(TlsContexts::none), REQUEST_LIMIT);
+        this.client =
+                new ApiClient(
+                        login.map(saved -> ClusterTrust.of(Pem.certificate(saved.ca)).context())
+                                .orElseGet(TlsContexts::none),
+                        REQUEST_LIMIT);
         this.target = status().path("target").asString();
     }
 
@@ -355,10 +359,16 @@ final class AshlarCluster {
                                 + node
                                 + ":"
                                 + API_PORT);
-var request = new Request(method, path, method.equals("GET") ? null : body, REQUEST_LIMIT).token(login.map(Login::token).orElse(""));
-try { Response response = client.send(uri, request); String text = new String(response.body(), StandardCharsets.UTF_8);
-if (!response.isSuccess()) { throw new BenchmarkException(method + " " + uri + path + ": " + text); }
-return text;
+        var request =
+                new Request(method, path, method.equals("GET") ? null : body, REQUEST_LIMIT)
+                        .token(login.map(Login::token).orElse(""));
+        try {
+            Response response = client.send(uri, request);
+            String text = new String(response.body(), StandardCharsets.UTF_8);
+            if (!response.isSuccess()) {
+                throw new BenchmarkException(method + " " + uri + path + ": " + text);
+            }
+            return text;
         } catch (IOException e) {
             throw new BenchmarkException(method + " " + uri + path + ": " + e);
         } catch (InterruptedException e) {

@@ -79,7 +79,9 @@ public final class BackupCommand {
             JsonNode json = connection.client().get(PolicyCommand.path(name));
             connection.print(
                     json,
-                    () -> BackupText.policy(ClusterClient.convert(json, Schemas.BackupPolicy.class)));
+                    () ->
+                            BackupText.policy(
+                                    ClusterClient.convert(json, Schemas.BackupPolicy.class)));
             return;
         }
         JsonNode policies = connection.client().get(PolicyCommand.PATH);
@@ -93,10 +95,11 @@ public final class BackupCommand {
                         BackupText.policies(
                                         List.of(
                                                 ClusterClient.convert(
-                                                        policies,
-                                                        Schemas.BackupPolicy[].class)))
+                                                        policies, Schemas.BackupPolicy[].class)))
                                 + BackupText.fills(
-                                        List.of(ClusterClient.convert(fills, Schemas.Fill[].class))));
+                                        List.of(
+                                                ClusterClient.convert(
+                                                        fills, Schemas.Fill[].class))));
     }
 
     @Command(
@@ -111,7 +114,9 @@ public final class BackupCommand {
                 json,
                 () ->
                         BackupText.backups(
-                                List.of(ClusterClient.convert(json, Schemas.VolumeBackup[].class))));
+                                List.of(
+                                        ClusterClient.convert(
+                                                json, Schemas.VolumeBackup[].class))));
     }
 
     /** Oldest first. Warns of series that are unreadable. */
@@ -127,7 +132,8 @@ public final class BackupCommand {
         }
         BackupText.warnings(
                         all.valueStream()
-                                .map(series -> ClusterClient.convert(series, Schemas.BackupSeries.class))
+                                .map(series ->
+                                        ClusterClient.convert(series, Schemas.BackupSeries.class))
                                 .toList())
                 .forEach(connection::warn);
         return JsonNodeFactory.instance
@@ -254,6 +260,7 @@ public final class BackupCommand {
                 new Schemas.RestoreBackup(
                         repository, backup, volumes, name, suffix, pool, isEncrypted ? true : null);
         JsonNode json = connection.client().change("POST", "/v1/restores", request);
-        wait.forFills(connection, json, () -> List.of(ClusterClient.convert(json, Schemas.Fill[].class)));
+        wait.forFills(
+                connection, json, () -> List.of(ClusterClient.convert(json, Schemas.Fill[].class)));
     }
 }

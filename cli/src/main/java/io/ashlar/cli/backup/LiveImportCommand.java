@@ -42,9 +42,9 @@ public final class LiveImportCommand implements Runnable {
 
     @Override
     public void run() {
-        var request =
-                new Schemas.LiveImport(name, source, pool, logicalBlockBytes, isEncrypted);
+        var request = new Schemas.LiveImport(name, source, pool, logicalBlockBytes, isEncrypted);
         JsonNode json = connection.client().change("POST", "/v1/live-imports", request);
-        wait.forFills(connection, json, () -> List.of(ClusterClient.convert(json, Schemas.Fill.class)));
+        wait.forFills(
+                connection, json, () -> List.of(ClusterClient.convert(json, Schemas.Fill.class)));
     }
 }

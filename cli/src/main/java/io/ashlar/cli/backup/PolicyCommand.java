@@ -107,8 +107,7 @@ final class PolicyCommand {
             return words == null ? null : words.stream().filter(word -> !word.isEmpty()).toList();
         }
 
-        Schemas.SetBackupPolicy request(
-                Connection connection, @Nullable List<String> volumes) {
+        Schemas.SetBackupPolicy request(Connection connection, @Nullable List<String> volumes) {
             String offset = at;
             return new Schemas.SetBackupPolicy(
                     repository,
@@ -170,7 +169,9 @@ final class PolicyCommand {
         } else {
             connection.print(
                     json,
-                    () -> BackupText.policy(ClusterClient.convert(json, Schemas.BackupPolicy.class)));
+                    () ->
+                            BackupText.policy(
+                                    ClusterClient.convert(json, Schemas.BackupPolicy.class)));
         }
     }
 
@@ -178,7 +179,8 @@ final class PolicyCommand {
     private static Optional<Confirmation.Action> loss(
             Connection connection, String name, Schemas.SetBackupPolicy wanted) {
         for (var before :
-                ClusterClient.convert(connection.client().get(PATH), Schemas.BackupPolicy[].class)) {
+                ClusterClient.convert(
+                        connection.client().get(PATH), Schemas.BackupPolicy[].class)) {
             if (before.name().equals(name)) {
                 var after =
                         ClusterClient.convert(

@@ -105,7 +105,9 @@ final class RepositoryCommand {
                 json,
                 () ->
                         BackupText.repositories(
-                                List.of(ClusterClient.convert(json, Schemas.BackupRepository[].class))));
+                                List.of(
+                                        ClusterClient.convert(
+                                                json, Schemas.BackupRepository[].class))));
     }
 
     @Command(

@@ -156,10 +156,7 @@ final class WaitOption {
 
     private static void failIfStalled(Connection connection, String volume) {
         for (var condition :
-                connection
-                        .client()
-                        .get("/v1/health", Schemas.HealthReport.class)
-                        .conditions()) {
+                connection.client().get("/v1/health", Schemas.HealthReport.class).conditions()) {
             if (condition.code().equals("RESTORE_STALLED")
                     && condition.subject().equals("volume/" + volume)) {
                 throw CliException.failed(

@@ -54,10 +54,6 @@ public final class ClusterClient {
     private static final String USER =
             System.getProperty("user.name", "").replaceAll("[^!-~]", "?");
 
-
-
-
-
     private final List<URI> nodes;
     private final ApiClient client;
     private final String token;
@@ -84,9 +80,15 @@ public final class ClusterClient {
         }
         nodes = List.copyOf(parsed);
         token = credentials.map(Credentials::token).orElse("");
-        client = nodes.stream().anyMatch(node -> node.getScheme().equals("https"))
- ? new ApiClient(credentials.flatMap(Credentials::trust).map(ClusterTrust::context).orElseGet(ClusterClient::publicCas), HANDSHAKE_TIMEOUT)
- : new ApiClient(TlsContexts.none(), CONNECT_TIMEOUT);
+        client =
+                nodes.stream().anyMatch(node -> node.getScheme().equals("https"))
+                        ? new ApiClient(
+                                credentials
+                                        .flatMap(Credentials::trust)
+                                        .map(ClusterTrust::context)
+                                        .orElseGet(ClusterClient::publicCas),
+                                HANDSHAKE_TIMEOUT)
+                        : new ApiClient(TlsContexts.none(), CONNECT_TIMEOUT);
     }
 
     private static SSLContext publicCas() {
@@ -254,8 +256,8 @@ public final class ClusterClient {
             } catch (IOException e) {
                 if (!wasNotSent(e)) {
                     throw CliException.failed(
-                        "%s did not answer (%s): the request may or may not have taken effect"
-                                .formatted(node, Reason.of(e)));
+                            "%s did not answer (%s): the request may or may not have taken effect"
+                                    .formatted(node, Reason.of(e)));
                 }
                 silent.add(node + " (" + Reason.of(e) + ")");
             }
@@ -268,13 +270,16 @@ public final class ClusterClient {
     }
 
     /** One request to one node, with an optional binary body. */
-    Response exchange(URI node, String method, String path, byte @Nullable [] body) throws IOException {
+    Response exchange(URI node, String method, String path, byte @Nullable [] body)
+            throws IOException {
         return send(node, new Request(method, path, body, TIMEOUT), client::send);
     }
 
     private static Request request(String method, String path, @Nullable Object body, String key) {
         Request request = new Request(method, path, body, TIMEOUT);
-        return method.equals("GET") ? request : request.idempotencyKey(key).header("Ashlar-User", USER);
+        return method.equals("GET")
+                ? request
+                : request.idempotencyKey(key).header("Ashlar-User", USER);
     }
 
     private Response send(URI node, Request request, Attempt attempt) throws IOException {
@@ -300,15 +305,21 @@ public final class ClusterClient {
             throw refusal(response);
         }
         try {
-            return response.body().length == 0 ? ClientJson.MAPPER.createObjectNode() : ClientJson.MAPPER.readTree(response.body());
+            return response.body().length == 0
+                    ? ClientJson.MAPPER.createObjectNode()
+                    : ClientJson.MAPPER.readTree(response.body());
         } catch (JacksonException e) {
             return ClientJson.MAPPER.createObjectNode();
         }
     }
 
     private static CliException refusal(Response response) {
-        return CliException.failed(response.failure().map(failure -> failure.message() + "; " + failure.remedy())
-            .orElse("%s answered %s, which is not an Ashlar response; check the address".formatted(response.uri(), response.status())));
+        return CliException.failed(
+                response.failure()
+                        .map(failure -> failure.message() + "; " + failure.remedy())
+                        .orElse(
+                                "%s answered %s, which is not an Ashlar response; check the address"
+                                        .formatted(response.uri(), response.status())));
     }
 
     private CliException unreachable(List<String> silent) {

@@ -134,6 +134,4 @@ public final class Connection {
             throw usage(String.valueOf(e.getMessage()));
         }
     }
-
-
 }

@@ -95,8 +95,7 @@ public final class RetryingClient {
             int chosen = Math.floorMod(seen, nodes.size());
             String problem;
             try {
-                Response response =
-                        client.exchange(nodes.get(chosen), method, path, body);
+                Response response = client.exchange(nodes.get(chosen), method, path, body);
                 if (response.status() != STATUS_UNAVAILABLE) {
                     return response;
                 }

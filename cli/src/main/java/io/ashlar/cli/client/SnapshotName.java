@@ -20,7 +20,10 @@ public record SnapshotName(String volume, String name) {
 
     /** Its API path. */
     public String path() {
-        return "/v1/volumes/" + ClusterClient.segment(volume) + "/snapshots/" + ClusterClient.segment(name);
+        return "/v1/volumes/"
+                + ClusterClient.segment(volume)
+                + "/snapshots/"
+                + ClusterClient.segment(name);
     }
 
     @Override

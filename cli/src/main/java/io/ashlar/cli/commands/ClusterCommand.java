@@ -124,10 +124,6 @@ public final class ClusterCommand {
         return text.equals("auto") ? 0 : Integer.parseInt(text);
     }
 
-
-
-
-
     private static String text(Schemas.Settings settings) {
         return "away            "
                 + (settings.awaySeconds() == null ? "?" : TimeSpan.format(settings.awaySeconds()))

@@ -45,7 +45,8 @@ public final class HealthCommand implements Callable<Integer> {
         try {
             json = connection.client().get("/v1/health");
             connection.print(
-                    json, () -> HealthText.of(ClusterClient.convert(json, Schemas.HealthReport.class)));
+                    json,
+                    () -> HealthText.of(ClusterClient.convert(json, Schemas.HealthReport.class)));
         } catch (CliException | CredentialException e) {
             throw CliException.unreachable(String.valueOf(e.getMessage()));
         }

@@ -87,7 +87,8 @@ public final class HostCommand {
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get("/v1/hosts");
         connection.print(
-                json, () -> StatusText.hosts(List.of(ClusterClient.convert(json, Schemas.Host[].class))));
+                json,
+                () -> StatusText.hosts(List.of(ClusterClient.convert(json, Schemas.Host[].class))));
     }
 
     @Command(name = "show", description = "Show one host and its mappings.")
@@ -95,7 +96,8 @@ public final class HostCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
         JsonNode json = connection.client().get(PATH + ClusterClient.segment(host));
-        connection.print(json, () -> StatusText.host(ClusterClient.convert(json, Schemas.Host.class)));
+        connection.print(
+                json, () -> StatusText.host(ClusterClient.convert(json, Schemas.Host.class)));
     }
 
     @Command(

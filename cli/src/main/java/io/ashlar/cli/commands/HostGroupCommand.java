@@ -38,7 +38,9 @@ public final class HostGroupCommand {
         JsonNode json = connection.client().get("/v1/host-groups");
         connection.print(
                 json,
-                () -> HostGroupText.groups(List.of(ClusterClient.convert(json, Schemas.HostGroup[].class))));
+                () ->
+                        HostGroupText.groups(
+                                List.of(ClusterClient.convert(json, Schemas.HostGroup[].class))));
     }
 
     @Command(name = "show", description = "Show a group's hosts and mappings.")
@@ -47,7 +49,8 @@ public final class HostGroupCommand {
             @Parameters(paramLabel = "GROUP", description = "Its name.") String group) {
         JsonNode json = connection.client().get(PATH + ClusterClient.segment(group));
         connection.print(
-                json, () -> HostGroupText.group(ClusterClient.convert(json, Schemas.HostGroup.class)));
+                json,
+                () -> HostGroupText.group(ClusterClient.convert(json, Schemas.HostGroup.class)));
     }
 
     @Command(

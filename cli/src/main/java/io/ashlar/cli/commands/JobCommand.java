@@ -26,8 +26,7 @@ public final class JobCommand {
     }
 
     private static String list(List<Schemas.Job> jobs, boolean all) {
-        List<Schemas.Job> shown =
-                jobs.stream().filter(job -> all || job.ended() == null).toList();
+        List<Schemas.Job> shown = jobs.stream().filter(job -> all || job.ended() == null).toList();
         int ended = jobs.size() - shown.size();
         return (shown.isEmpty() ? "no job is open\n" : table(shown))
                 + (ended == 0 ? "" : ended + " ended lately; 'ashlar job list --all' shows them\n");
@@ -88,14 +87,6 @@ public final class JobCommand {
                             + "' tells how far it is\n";
                 });
     }
-
-
-
-
-
-
-
-
 
     static String table(List<Schemas.Job> jobs) {
         Table table = new Table("JOB", "WHAT", "STATE", "PROGRESS", "STARTED", "ENDED", "NOTE");

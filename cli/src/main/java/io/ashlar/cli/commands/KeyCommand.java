@@ -78,7 +78,8 @@ public final class KeyCommand {
             })
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get(PATH);
-        connection.print(json, () -> keys(List.of(ClusterClient.convert(json, Schemas.Key[].class))));
+        connection.print(
+                json, () -> keys(List.of(ClusterClient.convert(json, Schemas.Key[].class))));
     }
 
     private static String keys(List<Schemas.Key> keys) {

@@ -64,7 +64,8 @@ public final class LoginCommand implements Runnable {
     public void run() {
         ClusterTrust trust = trust();
         String token = token();
-        ClusterClient client = new ClusterClient(address, Optional.of(new Credentials(trust, token)));
+        ClusterClient client =
+                new ClusterClient(address, Optional.of(new Credentials(trust, token)));
         if (client.nodes().stream().anyMatch(node -> node.getScheme().equals("http"))) {
             throw CliException.usage("a login needs HTTPS; leave http:// out");
         }

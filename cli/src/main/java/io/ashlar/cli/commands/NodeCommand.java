@@ -53,7 +53,8 @@ public final class NodeCommand {
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get("/v1/nodes");
         connection.print(
-                json, () -> StatusText.nodes(List.of(ClusterClient.convert(json, Schemas.Node[].class))));
+                json,
+                () -> StatusText.nodes(List.of(ClusterClient.convert(json, Schemas.Node[].class))));
     }
 
     @Command(name = "show", description = "Show one node.")
@@ -61,7 +62,8 @@ public final class NodeCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
         JsonNode json = connection.client().get("/v1/nodes/" + node);
-        connection.print(json, () -> StatusText.node(ClusterClient.convert(json, Schemas.Node.class)));
+        connection.print(
+                json, () -> StatusText.node(ClusterClient.convert(json, Schemas.Node.class)));
     }
 
     @Command(
@@ -190,7 +192,8 @@ public final class NodeCommand {
                                 new Schemas.NodeSettings(
                                         weight == null ? null : weight(connection, weight),
                                         failureDomain));
-        connection.print(json, () -> StatusText.node(ClusterClient.convert(json, Schemas.Node.class)));
+        connection.print(
+                json, () -> StatusText.node(ClusterClient.convert(json, Schemas.Node.class)));
     }
 
     private static int weight(Connection connection, String text) {
@@ -239,8 +242,7 @@ public final class NodeCommand {
     void rebuild(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
-        JobCommand.start(
-                connection, new Schemas.StartJob("REBUILD", node, null, null, null));
+        JobCommand.start(connection, new Schemas.StartJob("REBUILD", node, null, null, null));
     }
 
     @Command(name = "remove", description = "Remove an empty, stopped node from the cluster.")

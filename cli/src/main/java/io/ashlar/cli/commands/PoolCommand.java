@@ -147,7 +147,8 @@ public final class PoolCommand {
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get(PATH);
         connection.print(
-                json, () -> StatusText.pools(List.of(ClusterClient.convert(json, Schemas.Pool[].class))));
+                json,
+                () -> StatusText.pools(List.of(ClusterClient.convert(json, Schemas.Pool[].class))));
     }
 
     @Command(name = "show", description = "Show one pool.")
@@ -156,6 +157,7 @@ public final class PoolCommand {
             @Parameters(paramLabel = "NAME", description = "Its name.") String name) {
         JsonNode json = connection.client().get(PATH + "/" + ClusterClient.segment(name));
         connection.print(
-                json, () -> StatusText.pools(List.of(ClusterClient.convert(json, Schemas.Pool.class))));
+                json,
+                () -> StatusText.pools(List.of(ClusterClient.convert(json, Schemas.Pool.class))));
     }
 }

@@ -178,7 +178,8 @@ public final class ProjectCommand {
     }
 
     private static void print(Connection connection, JsonNode project) {
-        connection.print(project, () -> table(ClusterClient.convert(project, Schemas.Project.class)));
+        connection.print(
+                project, () -> table(ClusterClient.convert(project, Schemas.Project.class)));
     }
 
     private static String table(Schemas.Project... projects) {

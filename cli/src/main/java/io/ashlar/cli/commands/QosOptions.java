@@ -61,6 +61,4 @@ public final class QosOptions {
                                 + VolumeText.qos(ClusterClient.convert(json, Schemas.Qos.class))
                                 + "\n");
     }
-
-
 }

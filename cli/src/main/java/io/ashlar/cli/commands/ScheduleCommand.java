@@ -73,8 +73,7 @@ final class ScheduleCommand {
                         connection.seconds(every),
                         at == null
                                 ? null
-                                : TimeSpan.secondsOfDay(at)
-                                        .orElseGet(() -> connection.seconds(at)),
+                                : TimeSpan.secondsOfDay(at).orElseGet(() -> connection.seconds(at)),
                         keep);
         Losses losses =
                 confirmation.showsAction()
@@ -104,18 +103,13 @@ final class ScheduleCommand {
         static final Losses NONE = new Losses(List.of(), 0);
 
         static Losses of(
-                Connection connection,
-                String name,
-                String path,
-                Schemas.SetSchedule wanted) {
+                Connection connection, String name, String path, Schemas.SetSchedule wanted) {
             JsonNode all = connection.client().get(PATH);
-            for (Schemas.Schedule before :
-                    ClusterClient.convert(all, Schemas.Schedule[].class)) {
+            for (Schemas.Schedule before : ClusterClient.convert(all, Schemas.Schedule[].class)) {
                 if (before.name().equals(name)) {
                     JsonNode tried =
                             connection.client().change("PUT", path + "?dryRun=true", wanted);
-                    Schemas.Schedule after =
-                            ClusterClient.convert(tried, Schemas.Schedule.class);
+                    Schemas.Schedule after = ClusterClient.convert(tried, Schemas.Schedule.class);
                     List<String> left = new ArrayList<>(before.volumes());
                     left.removeAll(after.volumes());
                     return new Losses(left, Math.max(0, surplus(after) - surplus(before)));

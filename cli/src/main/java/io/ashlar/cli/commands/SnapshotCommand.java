@@ -162,11 +162,7 @@ public final class SnapshotCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which,
             @Parameters(paramLabel = "NEW", description = "Its new name.") String name) {
-        change(
-                connection,
-                which,
-                new Schemas.ChangeSnapshot(name, null),
-                "is called " + name);
+        change(connection, which, new Schemas.ChangeSnapshot(name, null), "is called " + name);
     }
 
     @Command(name = "label", description = "Set and remove labels of a snapshot.")
@@ -182,8 +178,7 @@ public final class SnapshotCommand {
                     @Nullable List<String> labels,
             @Option(names = "--remove", paramLabel = "KEY", description = "Label to remove.")
                     @Nullable List<String> removed) {
-        var request =
-                new Schemas.LabelVolume(LabelOptions.changes(connection, labels, removed));
+        var request = new Schemas.LabelVolume(LabelOptions.changes(connection, labels, removed));
         JsonNode json = connection.client().change("PATCH", which.path() + "/labels", request);
         Map<String, String> now =
                 Objects.requireNonNullElse(
@@ -204,18 +199,11 @@ public final class SnapshotCommand {
     void unprotect(
             @Mixin Connection connection,
             @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which) {
-        change(
-                connection,
-                which,
-                new Schemas.ChangeSnapshot(null, false),
-                "can be deleted");
+        change(connection, which, new Schemas.ChangeSnapshot(null, false), "can be deleted");
     }
 
     private static void change(
-            Connection connection,
-            SnapshotName which,
-            Schemas.ChangeSnapshot body,
-            String done) {
+            Connection connection, SnapshotName which, Schemas.ChangeSnapshot body, String done) {
         JsonNode json = connection.client().change("PATCH", which.path(), body);
         connection.print(json, () -> "snapshot " + which + " " + done + "\n");
     }
@@ -289,7 +277,8 @@ public final class SnapshotCommand {
                                 + (discard
                                         ? " again\n"
                                         : " again; snapshot "
-                                                + ClusterClient.convert(json, Schemas.Snapshot.class)
+                                                + ClusterClient.convert(
+                                                                json, Schemas.Snapshot.class)
                                                         .name()
                                                 + " keeps what it showed\n"));
     }

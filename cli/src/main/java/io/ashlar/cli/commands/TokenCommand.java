@@ -128,7 +128,8 @@ public final class TokenCommand {
         List<String> created =
                 keepsCreated || !connection.isForPeople() ? List.of() : descendants(client, name);
         String query = keepsCreated ? "?keepCreated=true" : "";
-        JsonNode json = client.change("DELETE", PATH + "/" + ClusterClient.segment(name) + query, null);
+        JsonNode json =
+                client.change("DELETE", PATH + "/" + ClusterClient.segment(name) + query, null);
         connection.print(
                 json,
                 () ->

@@ -111,8 +111,7 @@ public final class TopCommand implements Callable<Integer> {
         return CliException.EXIT_OK;
     }
 
-    public static String text(
-            Schemas.Activity activity, int rows, boolean isByStage, int width) {
+    public static String text(Schemas.Activity activity, int rows, boolean isByStage, int width) {
         List<Schemas.VolumeActivity> busiest =
                 activity.volumes().stream()
                         .sorted(
@@ -127,9 +126,7 @@ public final class TopCommand implements Callable<Integer> {
     }
 
     private static String text(
-            Schemas.Activity activity,
-            List<Schemas.VolumeActivity> busiest,
-            int width) {
+            Schemas.Activity activity, List<Schemas.VolumeActivity> busiest, int width) {
         Table volumes = table("VOLUME", "OWNER");
         busiest.forEach(v ->
                 row(

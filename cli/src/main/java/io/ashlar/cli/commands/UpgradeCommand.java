@@ -50,7 +50,9 @@ public final class UpgradeCommand {
                 "POST",
                 PATH + "/finalize",
                 null,
-                json -> UpgradeText.finalized(ClusterClient.convert(json, Schemas.Finalized.class)));
+                json ->
+                        UpgradeText.finalized(
+                                ClusterClient.convert(json, Schemas.Finalized.class)));
     }
 
     @Command(

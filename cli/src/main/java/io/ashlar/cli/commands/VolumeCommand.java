@@ -205,7 +205,9 @@ public final class VolumeCommand {
         JsonNode json = connection.client().get("/v1/volumes" + filter);
         connection.print(
                 json,
-                () -> StatusText.volumes(List.of(ClusterClient.convert(json, Schemas.Volume[].class))));
+                () ->
+                        StatusText.volumes(
+                                List.of(ClusterClient.convert(json, Schemas.Volume[].class))));
     }
 
     @Command(
@@ -393,7 +395,9 @@ public final class VolumeCommand {
                     kept,
                     () ->
                             VolumeText.deleted(
-                                    List.of(ClusterClient.convert(kept, Schemas.DeletedVolume[].class))));
+                                    List.of(
+                                            ClusterClient.convert(
+                                                    kept, Schemas.DeletedVolume[].class))));
             return;
         }
         JsonNode json = connection.client().get(TRASH);
@@ -401,7 +405,9 @@ public final class VolumeCommand {
                 json,
                 () ->
                         VolumeText.trash(
-                                List.of(ClusterClient.convert(json, Schemas.TrashedVolume[].class))));
+                                List.of(
+                                        ClusterClient.convert(
+                                                json, Schemas.TrashedVolume[].class))));
     }
 
     @Command(
@@ -499,7 +505,8 @@ public final class VolumeCommand {
                         "volume "
                                 + name
                                 + " has the labels "
-                                + VolumeText.labels(ClusterClient.convert(json, Schemas.Volume.class))
+                                + VolumeText.labels(
+                                        ClusterClient.convert(json, Schemas.Volume.class))
                                 + "\n");
     }
 
@@ -581,8 +588,7 @@ public final class VolumeCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
             @Parameters(paramLabel = "POOL", description = "The destination pool.") String pool) {
-        JobCommand.start(
-                connection, new Schemas.StartJob("MOVE_POOL", null, name, null, pool));
+        JobCommand.start(connection, new Schemas.StartJob("MOVE_POOL", null, name, null, pool));
     }
 
     @Command(
@@ -595,7 +601,8 @@ public final class VolumeCommand {
     void fenceProof(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name) {
-        JsonNode json = connection.client().get(PATH + ClusterClient.segment(name) + "/fence-proof");
+        JsonNode json =
+                connection.client().get(PATH + ClusterClient.segment(name) + "/fence-proof");
         connection.print(
                 json, () -> FenceText.proof(ClusterClient.convert(json, Schemas.FenceProof.class)));
     }

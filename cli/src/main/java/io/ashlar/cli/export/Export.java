@@ -131,8 +131,7 @@ final class Export {
             Runtime.getRuntime().addShutdownHook(atEnd);
         }
         try {
-            Schemas.Snapshot seen =
-                    retrying.get(snapshot.path(), Schemas.Snapshot.class);
+            Schemas.Snapshot seen = retrying.get(snapshot.path(), Schemas.Snapshot.class);
             tellIfInClear("standard output");
             OutputStream out = new BufferedOutputStream(pipe, 1 << 16);
             ExportSink sink =
@@ -222,9 +221,7 @@ final class Export {
     private void checkSame(Path part, Begun begun, SnapshotName snapshot) {
         String why;
         try {
-            if (retrying.get(snapshot.path(), Schemas.Snapshot.class)
-                    .id()
-                    .equals(begun.id())) {
+            if (retrying.get(snapshot.path(), Schemas.Snapshot.class).id().equals(begun.id())) {
                 return;
             }
             why = "there is another snapshot of that name now";
@@ -287,8 +284,7 @@ final class Export {
     }
 
     /** Names snapshots by id, because a name can be reused meanwhile. */
-    private String copy(Schemas.Snapshot seen, ExportSink sink, long start)
-            throws IOException {
+    private String copy(Schemas.Snapshot seen, ExportSink sink, long start) throws IOException {
         Progress progress = new Progress(err, start, seen.bytes());
         SnapshotName snapshot = new SnapshotName(volume, seen.id().toString());
         Schemas.Snapshot older = older();
@@ -308,8 +304,7 @@ final class Export {
 
     // ---- files
 
-    private ExportSink open(
-            Path part, @Nullable Begun begun, Schemas.Snapshot seen, boolean isOwn)
+    private ExportSink open(Path part, @Nullable Begun begun, Schemas.Snapshot seen, boolean isOwn)
             throws IOException {
         if (format != Format.stream) {
             long position = begun == null ? 0 : begun.position();
@@ -474,9 +469,7 @@ final class Export {
     /** The base snapshot; null for a full export. */
     private Schemas.@Nullable Snapshot older() {
         if (from != null && older == null) {
-            older =
-                    retrying.get(
-                            new SnapshotName(volume, from).path(), Schemas.Snapshot.class);
+            older = retrying.get(new SnapshotName(volume, from).path(), Schemas.Snapshot.class);
         }
         return older;
     }

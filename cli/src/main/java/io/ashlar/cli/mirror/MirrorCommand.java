@@ -87,9 +87,7 @@ public final class MirrorCommand {
                         settings.peer,
                         volumes,
                         settings.pool,
-                        settings.rpo == null
-                                ? null
-                                : connection.seconds(settings.rpo),
+                        settings.rpo == null ? null : connection.seconds(settings.rpo),
                         connection.bytes(settings.rate),
                         null,
                         settings.snapshots);

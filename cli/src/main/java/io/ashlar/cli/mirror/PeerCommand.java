@@ -52,7 +52,8 @@ final class PeerCommand {
                                 path(name) + "/invitation",
                                 new Schemas.InvitePeer(addresses.all));
         connection.print(
-                json, () -> ClusterClient.convert(json, Schemas.PeerInvitation.class).secret() + "\n");
+                json,
+                () -> ClusterClient.convert(json, Schemas.PeerInvitation.class).secret() + "\n");
     }
 
     @Command(name = "add", description = "Pair with the cluster that has printed an invitation.")
@@ -99,9 +100,7 @@ final class PeerCommand {
                             description = "Its nodes' API.")
                     List<String> addresses) {
         JsonNode json =
-                connection
-                        .client()
-                        .change("PATCH", path(name), new Schemas.ChangePeer(addresses));
+                connection.client().change("PATCH", path(name), new Schemas.ChangePeer(addresses));
         connection.print(json, () -> "peer " + name + " changed\n");
     }
 

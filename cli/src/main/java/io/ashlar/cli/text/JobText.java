@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Jobs in words. */
 public final class JobText {
-private JobText() {}
+    private JobText() {}
 
     /** One line about a job, for the cluster's status. */
     public static String line(Schemas.Job job) {
@@ -43,10 +43,7 @@ private JobText() {}
         return job.done() + " of " + job.total() + " " + job.unit();
     }
 
-
     public static String or(@Nullable String text, String other) {
         return Objects.requireNonNullElse(text, other);
     }
-
-
 }

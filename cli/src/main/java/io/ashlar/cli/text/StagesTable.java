@@ -30,10 +30,7 @@ public final class StagesTable {
     }
 
     private static void row(
-            Table table,
-            Schemas.VolumeActivity volume,
-            String kind,
-            Schemas.IoActivity done) {
+            Table table, Schemas.VolumeActivity volume, String kind, Schemas.IoActivity done) {
         Stages stages = done.stages();
         if (stages != null) {
             table.row(

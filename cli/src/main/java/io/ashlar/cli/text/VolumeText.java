@@ -123,6 +123,4 @@ public final class VolumeText {
         }
         return String.join(", ", parts);
     }
-
-
 }

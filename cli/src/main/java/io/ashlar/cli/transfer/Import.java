@@ -283,8 +283,7 @@ final class Import {
     }
 
     /** An unreadable source cancels a new import, so that no partial volume remains. */
-    private static InputStream open(RawSource contents, Schemas.Import begun)
-            throws IOException {
+    private static InputStream open(RawSource contents, Schemas.Import begun) throws IOException {
         try {
             return contents.opener().open();
         } catch (IOException e) {

@@ -35,8 +35,7 @@ final class ImportTarget {
      *
      * @param fingerprint identifies the contents on a resume
      */
-    static Schemas.BeginImport newVolume(
-            Import.Wanted wanted, long bytes, String fingerprint) {
+    static Schemas.BeginImport newVolume(Import.Wanted wanted, long bytes, String fingerprint) {
         UUID stream =
                 UUID.nameUUIDFromBytes(
                         ("raw/" + bytes + "/" + fingerprint).getBytes(StandardCharsets.UTF_8));
@@ -76,7 +75,8 @@ final class ImportTarget {
         Schemas.BeginImport request = first;
         while (true) {
             Schemas.Import begun =
-                    ClusterClient.convert(client.change("POST", path, request), Schemas.Import.class);
+                    ClusterClient.convert(
+                            client.change("POST", path, request), Schemas.Import.class);
             if (begun.isReady()) {
                 return begun;
             }

@@ -18,8 +18,7 @@ public final class StreamKeys {
     public static StreamKey create(ClusterClient client) {
         Schemas.StreamKey made =
                 ClusterClient.convert(
-                        client.change("POST", "/v1/stream-keys", null),
-                        Schemas.StreamKey.class);
+                        client.change("POST", "/v1/stream-keys", null), Schemas.StreamKey.class);
         KeyId id = new KeyId(Long.parseUnsignedLong(made.key(), 16));
         Payload box = Payload.of(Base64.getDecoder().decode(made.sealed()));
         return new StreamKey(secret(made), new Sealed(id, box));

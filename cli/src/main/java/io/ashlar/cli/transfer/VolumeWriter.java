@@ -37,8 +37,7 @@ final class VolumeWriter implements AutoCloseable {
     /** Progress is recorded after the first piece, so that short imports show it too. */
     private long notedNanos = System.nanoTime() - NOTE.toNanos();
 
-    VolumeWriter(
-            RetryingClient client, String path, Schemas.Import begun, Progress progress) {
+    VolumeWriter(RetryingClient client, String path, Schemas.Import begun, Progress progress) {
         this.client = client;
         this.path = path;
         this.stream = "?stream=" + begun.stream();

@@ -124,8 +124,7 @@ public final class JoinOperations {
                 "this needs a join token", "create one with 'ashlar node token'");
     }
 
-    private static CertificateAuthority.Subject subject(
-            ApiSecurity secure, Schemas.Join wanted) {
+    private static CertificateAuthority.Subject subject(ApiSecurity secure, Schemas.Join wanted) {
         Integer node = wanted.node();
         String address = wanted.address();
         String publicKey = wanted.publicKey();

@@ -162,8 +162,7 @@ public final class KeyOperations {
     }
 
     /** Unwraps the key of an encrypted stream for its reader. */
-    public Schemas.StreamKey openStreamKey(
-            Schemas.OpenStreamKey request, Caller caller) {
+    public Schemas.StreamKey openStreamKey(Schemas.OpenStreamKey request, Caller caller) {
         Sealed sealed = sealed(request);
         ClusterKeys own = local.keys().keys();
         if (!own.ids().contains(sealed.key())) {
@@ -267,7 +266,10 @@ public final class KeyOperations {
                                         unreadable(
                                                 "the key of volume " + volume.name(),
                                                 old.map(Sealed::key)));
-                changed += submit(new VolumeCommand.ResealVolumeKey(volume.id(), old.get(), key)) ? 1 : 0;
+                changed +=
+                        submit(new VolumeCommand.ResealVolumeKey(volume.id(), old.get(), key))
+                                ? 1
+                                : 0;
             }
         }
         return changed;

@@ -18,7 +18,8 @@ import java.util.function.UnaryOperator;
  * A worker's access to its policy. Every method throws a {@link CancellationException} once the
  * task is no longer this one.
  */
-record Assignment(MetadataClient metadata, Scheduler scheduler, String name, long id, BackupTask.Kind kind) {
+record Assignment(
+        MetadataClient metadata, Scheduler scheduler, String name, long id, BackupTask.Kind kind) {
     private static final Duration RETRY = Duration.ofMillis(100);
 
     BackupPolicy policy() {
@@ -62,7 +63,11 @@ record Assignment(MetadataClient metadata, Scheduler scheduler, String name, lon
             if (Futures.await(outcome) instanceof Outcome.Applied) {
                 return;
             }
-            try { scheduler.sleep(RETRY.toNanos()); } catch (InterruptedException _) { Thread.currentThread().interrupt(); }
+            try {
+                scheduler.sleep(RETRY.toNanos());
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

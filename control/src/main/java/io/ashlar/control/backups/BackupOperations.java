@@ -31,13 +31,11 @@ public final class BackupOperations {
         this.cleanups = new Cleanups(control, repositories);
     }
 
-    public Schemas.BackupCleanup deleteBackup(
-            String repository, String id, boolean isForced) {
+    public Schemas.BackupCleanup deleteBackup(String repository, String id, boolean isForced) {
         return clean(repository, "backup " + id, cleanup -> cleanup.deleteBackup(id, isForced));
     }
 
-    public Schemas.BackupCleanup deleteSeries(
-            String repository, String id, boolean isForced) {
+    public Schemas.BackupCleanup deleteSeries(String repository, String id, boolean isForced) {
         return clean(repository, "series " + id, cleanup -> cleanup.deleteSeries(id, isForced));
     }
 

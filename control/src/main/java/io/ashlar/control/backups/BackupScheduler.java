@@ -305,7 +305,8 @@ public final class BackupScheduler {
                     continue;
                 }
                 BackupPolicy policy = state.backups().policies().get(name);
-                Command delete = new SnapshotCommand.DeferSnapshotDeletion(volume.id(), snapshot.layer());
+                Command delete =
+                        new SnapshotCommand.DeferSnapshotDeletion(volume.id(), snapshot.layer());
                 if ((policy == null || !policy.needs(volume, snapshot.layer()))
                         && trial(state, delete) instanceof Outcome.Applied) {
                     Task.noteProgress();

@@ -20,7 +20,7 @@ import java.util.Set;
 public final class BackupWorkers implements AutoCloseable {
     private final ProcessId self;
     private final MetadataClient metadata;
-private final Scheduler scheduler;
+    private final Scheduler scheduler;
     private final TaskSet<Assignment> workers;
 
     public BackupWorkers(
@@ -32,7 +32,7 @@ private final Scheduler scheduler;
             TaskRunner tasks) {
         this.self = self;
         this.metadata = metadata;
-this.scheduler = env.clock();
+        this.scheduler = env.clock();
         WorkerContext context = WorkerContext.of(repositories, contents, env);
         workers =
                 new TaskSet<>(
@@ -54,7 +54,12 @@ this.scheduler = env.clock();
                     .filter(task -> task.worker().equals(self) && !task.isFailed())
                     .ifPresent(task ->
                             assigned.add(
-                                    new Assignment(metadata, scheduler, policy.name(), task.id(), task.kind())));
+                                    new Assignment(
+                                            metadata,
+                                            scheduler,
+                                            policy.name(),
+                                            task.id(),
+                                            task.kind())));
         }
         workers.assign(assigned);
     }

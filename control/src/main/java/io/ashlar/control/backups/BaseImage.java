@@ -48,7 +48,7 @@ final class BaseImage {
     private final Map<Thread, Long> readsBegun = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Image> image = new AtomicReference<>();
     private final Lock opening = new ReentrantLock();
-private long openedNanos;
+    private long openedNanos;
     private volatile @Nullable Failure outage;
     private volatile @Nullable Failure damage;
 
@@ -119,9 +119,16 @@ private long openedNanos;
         return new Failure(message, env.nanos());
     }
 
-    private Image open() { opening.lock(); try { return openLocked(); } finally { opening.unlock(); } }
+    private Image open() {
+        opening.lock();
+        try {
+            return openLocked();
+        } finally {
+            opening.unlock();
+        }
+    }
 
-private Image openLocked() {
+    private Image openLocked() {
         Image open = image.get();
         if (open == null || env.nanos() - openedNanos > PIN_NANOS) {
             close();

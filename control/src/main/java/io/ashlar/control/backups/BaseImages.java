@@ -58,8 +58,7 @@ public final class BaseImages implements ExternalImages, AutoCloseable {
         try {
             if (!image.hasJustFailed()) {
                 lanes.computeIfAbsent(
-                                new Lane(read.base().source(), read.isForHost()),
-                                this::executor)
+                                new Lane(read.base().source(), read.isForHost()), this::executor)
                         .execute(() -> {
                             Result result = image.read(read);
                             shard.execute(() -> done.accept(result));

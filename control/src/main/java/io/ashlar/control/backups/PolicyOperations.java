@@ -105,8 +105,7 @@ public final class PolicyOperations {
     }
 
     /** Naming the volumes again makes the policy forget those that it has lost. */
-    private static BackupSelection changed(
-            BackupSelection old, Schemas.SetBackupPolicy request) {
+    private static BackupSelection changed(BackupSelection old, Schemas.SetBackupPolicy request) {
         var selection =
                 BackupSelection.of(
                         request.labels() == null

@@ -69,14 +69,19 @@ public final class Repositories {
     }
 
     private final Supplier<ClusterKeys> keys;
-private final BiFunction<StoreLocation, LongConsumer, ObjectStore> stores;
-private final Scheduler scheduler;
+    private final BiFunction<StoreLocation, LongConsumer, ObjectStore> stores;
+    private final Scheduler scheduler;
     private final Map<String, Integer> calls = new ConcurrentHashMap<>();
 
     /**
      * @param stores as {@link StoreLocation#open(LongConsumer)}
      */
-    public Repositories(Supplier<ClusterKeys> keys, BiFunction<StoreLocation, LongConsumer, ObjectStore> stores, Scheduler scheduler) { this.stores = stores; this.scheduler = scheduler;
+    public Repositories(
+            Supplier<ClusterKeys> keys,
+            BiFunction<StoreLocation, LongConsumer, ObjectStore> stores,
+            Scheduler scheduler) {
+        this.stores = stores;
+        this.scheduler = scheduler;
         this.keys = keys;
     }
 
@@ -135,9 +140,12 @@ private final Scheduler scheduler;
      */
     Repository open(BackupRepository repository, LongConsumer pace) {
         Access access = access(repository);
-        return Repository.open(stores.apply(access.location(), pace), access.key(), scheduler); }
+        return Repository.open(stores.apply(access.location(), pace), access.key(), scheduler);
+    }
 
-ObjectStore store(StoreLocation location) { return stores.apply(location, _ -> {}); }
+    ObjectStore store(StoreLocation location) {
+        return stores.apply(location, _ -> {});
+    }
 
     /** Opens a repository for one short piece of work; see {@link #call}. */
     public <T> T with(BackupRepository repository, Function<Repository, T> work) {
@@ -157,7 +165,8 @@ ObjectStore store(StoreLocation location) { return stores.apply(location, _ -> {
             throw silent(source);
         }
         FutureTask<T> task = new FutureTask<>(work);
-        scheduler.platformThreads("backup-call")
+        scheduler
+                .platformThreads("backup-call")
                 .newThread(() -> {
                     task.run();
                     endCall(source);
@@ -186,6 +195,4 @@ ObjectStore store(StoreLocation location) { return stores.apply(location, _ -> {
                 source + " does not answer in time",
                 "check its server and the network, and try again");
     }
-
-
 }

@@ -82,8 +82,7 @@ public final class RepositoryOperations {
     }
 
     /** Opens the repository first. Only a new name, or an explicit request, creates one. */
-    public Schemas.BackupRepository set(
-            String name, Schemas.SetBackupRepository request) {
+    public Schemas.BackupRepository set(String name, Schemas.SetBackupRepository request) {
         Repositories.Access access = access(request);
         ControlState state = control.current();
         BackupRepository former = state.backups().repositories().get(name);

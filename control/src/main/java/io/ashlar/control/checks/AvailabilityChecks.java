@@ -57,8 +57,7 @@ final class AvailabilityChecks {
         }
     }
 
-    private static void checkPool(
-            String pool, Schemas.Groups groups, Consumer<Condition> raise) {
+    private static void checkPool(String pool, Schemas.Groups groups, Consumer<Condition> raise) {
         String message = "pool %s: %s of %s placement groups are %s";
         if (groups.unavailable() > 0) {
             raise.accept(

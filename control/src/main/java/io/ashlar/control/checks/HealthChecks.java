@@ -78,7 +78,15 @@ public final class HealthChecks {
         return mutes.stream()
                 .filter(mute -> covers(mute, condition))
                 .max(Comparator.comparingLong(HealthMute::untilMillis))
-                .map(mute -> new Condition(condition.code(), condition.severity(), condition.subject(), condition.message(), condition.effect(), condition.remedy(), view(mute).until()))
+                .map(mute ->
+                        new Condition(
+                                condition.code(),
+                                condition.severity(),
+                                condition.subject(),
+                                condition.message(),
+                                condition.effect(),
+                                condition.remedy(),
+                                view(mute).until()))
                 .orElse(condition);
     }
 

@@ -45,8 +45,7 @@ final class LinkChecks {
                                 links.yields(link.from()) ? from : to));
     }
 
-    private static void checkTransport(
-            int from, Schemas.DataLink link, Consumer<Condition> raise) {
+    private static void checkTransport(int from, Schemas.DataLink link, Consumer<Condition> raise) {
         if (link.reason() != null) {
             raise.accept(
                     HealthCode.UCX_FALLBACK.about(

@@ -165,8 +165,7 @@ public final class MirrorGaps {
     }
 
     private String named(Set<VolumeId> volumes) {
-        return shortened(
-                volumes.stream().map(id -> state.volume(id).name()).toList());
+        return shortened(volumes.stream().map(id -> state.volume(id).name()).toList());
     }
 
     private static String shortened(List<String> items) {

@@ -52,8 +52,7 @@ final class StorageChecks {
         }
     }
 
-    private static void checkDevice(
-            int node, Schemas.Device device, Consumer<Condition> raise) {
+    private static void checkDevice(int node, Schemas.Device device, Consumer<Condition> raise) {
         String subject = "device/" + device.id();
         String name = "node " + node + ": device " + device.id();
         if (device.failure() != null) {

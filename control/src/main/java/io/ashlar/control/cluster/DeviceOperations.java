@@ -33,8 +33,7 @@ public final class DeviceOperations {
         this.local = local;
     }
 
-    public Schemas.DeviceState setState(
-            String node, String device, Schemas.DeviceState request) {
+    public Schemas.DeviceState setState(String node, String device, Schemas.DeviceState request) {
         boolean isDraining = "DRAINING".equals(request.state());
         if (!isDraining && !"ACTIVE".equals(request.state())) {
             throw ControlException.invalid(
@@ -80,8 +79,7 @@ public final class DeviceOperations {
             return Optional.empty(); // the new device has no id yet
         }
         try {
-            return Optional.of(
-                    new Schemas.DeviceReplaced(id.value(), local.replace(id).value()));
+            return Optional.of(new Schemas.DeviceReplaced(id.value(), local.replace(id).value()));
         } catch (DeviceException e) {
             String message = String.valueOf(e.getMessage());
             int semicolon = message.lastIndexOf("; ");

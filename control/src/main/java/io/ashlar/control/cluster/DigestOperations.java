@@ -62,8 +62,7 @@ public final class DigestOperations {
             }
             last = chunks.size() == limit ? chunks.getLast() : last;
         }
-        return new Schemas.Digests(
-                local.self().node().value(), pg.toString(), digests, next(last));
+        return new Schemas.Digests(local.self().node().value(), pg.toString(), digests, next(last));
     }
 
     /** A member's own device, since another may have a copy while the replica moves. */

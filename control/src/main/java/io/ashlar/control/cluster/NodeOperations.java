@@ -61,7 +61,8 @@ public final class NodeOperations {
         ControlState state = control.current();
         NodeId successor = Lookup.node(state, Integer.toString(request.by())).id();
         control.submit(
-                new ClusterCommand.ReplaceNode(Lookup.node(state, text).id(), successor, stamps.now()));
+                new ClusterCommand.ReplaceNode(
+                        Lookup.node(state, text).id(), successor, stamps.now()));
         return cluster.node(text);
     }
 

@@ -81,7 +81,8 @@ public final class PoolOperations {
                     "pool " + name + " cannot be placed: " + e.getMessage(),
                     "uncordon a node, or add one with a data device");
         }
-        control.submit(new ClusterCommand.CreatePool(name, replicas, inSyncMin, compression, placements));
+        control.submit(
+                new ClusterCommand.CreatePool(name, replicas, inSyncMin, compression, placements));
         return named(control.current(), name);
     }
 
@@ -113,7 +114,8 @@ public final class PoolOperations {
                             Objects.requireNonNullElse(
                                     wanted.inSyncMin(), defaultMinimum(replicas))));
         }
-        compression.ifPresent(each -> commands.add(new ClusterCommand.CompressPool(pool.id(), each)));
+        compression.ifPresent(
+                each -> commands.add(new ClusterCommand.CompressPool(pool.id(), each)));
         // A command that would be refused goes first, so that nothing is changed.
         commands.stream()
                 .sorted(Comparator.comparing(command -> isApplicable(state, command)))

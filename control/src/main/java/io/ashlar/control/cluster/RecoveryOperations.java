@@ -61,7 +61,8 @@ public final class RecoveryOperations {
                 all
                         ? state.recovery().heldVolumes(state)
                         : names.stream().map(name -> Lookup.volume(state, name)).toList();
-        control.submit(new ClusterCommand.ReleaseVolumes(volumes.stream().map(VolumeRecord::id).toList()));
+        control.submit(
+                new ClusterCommand.ReleaseVolumes(volumes.stream().map(VolumeRecord::id).toList()));
         return view(control.newest());
     }
 

@@ -26,8 +26,7 @@ public final class UpgradeOperations {
                 state.versions().newestOfAny(),
                 UpgradeViews.lacking(state),
                 cluster.views(state).nodes().stream()
-                        .map(node ->
-                                new Schemas.NodeBuild(node.id(), node.up(), node.build()))
+                        .map(node -> new Schemas.NodeBuild(node.id(), node.up(), node.build()))
                         .toList());
     }
 

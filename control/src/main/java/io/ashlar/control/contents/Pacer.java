@@ -30,7 +30,11 @@ public final class Pacer implements LongConsumer {
         long rate = bytesPerSecond.getAsLong();
         if (rate > 0) {
             long until = reserve(bytes * TimeUnit.SECONDS.toNanos(1) / rate);
-            try { clock.sleep(Math.max(0, until - clock.nanos())); } catch (InterruptedException _) { Thread.currentThread().interrupt(); }
+            try {
+                clock.sleep(Math.max(0, until - clock.nanos()));
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

@@ -255,8 +255,7 @@ public final class SnapshotContents {
                 (pg, chunk, count) -> new PgRequest.ListOwn(pg, found.chunk(chunk), count));
     }
 
-    private Schemas.SpacePart space(
-            ControlState state, Found found, long offset, Query question) {
+    private Schemas.SpacePart space(ControlState state, Found found, long offset, Query question) {
         Page page = scan(state, found, Lookup.offset(offset, found.bytes()), question);
         long blocks = 0;
         for (ChunkChanges chunk : page.chunks().values()) {
@@ -294,7 +293,8 @@ public final class SnapshotContents {
             asked.add(question.about(volume.placementGroup(chunk, pool), chunk, count));
         }
         TreeMap<Long, ChunkChanges> chunks = new TreeMap<>();
-        for (PgReply.Done each : ask(asked)) { ChunkPage page = ChunkPage.decode(each.data());
+        for (PgReply.Done each : ask(asked)) {
+            ChunkPage page = ChunkPage.decode(each.data());
             page.chunks().forEach(chunk -> chunks.put(chunk.index(), chunk));
             end = Math.min(end, page.next());
         }
@@ -396,10 +396,6 @@ public final class SnapshotContents {
 
     // ---- placement group requests
 
-
-
-
-
     /** Sends the requests in parallel, and returns their results in order. */
     private List<PgReply.Done> ask(List<PgRequest> requests) {
         long endNanos = control.env().nanos() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
@@ -411,7 +407,8 @@ public final class SnapshotContents {
         try {
             List<PgReply.Done> results = new ArrayList<>();
             for (var reply : asked.keySet()) {
-                results.add(done(control.env().clock().get(reply, endNanos - control.env().nanos())));
+                results.add(
+                        done(control.env().clock().get(reply, endNanos - control.env().nanos())));
             }
             return results;
         } catch (InterruptedException e) {
@@ -422,7 +419,11 @@ public final class SnapshotContents {
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause());
         } finally {
-            asked.forEach((reply, request) -> { if (!reply.isDone()) { request.cancel(); } });
+            asked.forEach((reply, request) -> {
+                if (!reply.isDone()) {
+                    request.cancel();
+                }
+            });
         }
     }
 

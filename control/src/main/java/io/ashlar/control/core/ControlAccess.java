@@ -146,7 +146,9 @@ public final class ControlAccess {
     /** Like {@link #submit}, but not as a step of the current request. */
     public Outcome.Applied submitPlain(Command command) {
         return send(
-                command instanceof AccessCommand.ConcludeRequest ? command : conditions().apply(command));
+                command instanceof AccessCommand.ConcludeRequest
+                        ? command
+                        : conditions().apply(command));
     }
 
     /**
@@ -199,7 +201,8 @@ public final class ControlAccess {
 
     /** Waits for the outcome. After a timeout the command may still be applied. */
     private Outcome outcome(CompletableFuture<Outcome> future) {
-        Outcome outcome = await(future, TIMEOUT_SECONDS, new Outcome.Unknown("it is still in progress"));
+        Outcome outcome =
+                await(future, TIMEOUT_SECONDS, new Outcome.Unknown("it is still in progress"));
         if (outcome instanceof Outcome.Unknown) {
             ChangeRequest.current().ifPresent(ChangeRequest::onUnknownOutcome);
         }

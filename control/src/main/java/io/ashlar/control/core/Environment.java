@@ -13,7 +13,8 @@ import java.util.UUID;
  *
  * @param random for placement, not for secrets
  */
-public record Environment(Scheduler clock, WallClock wallClock, RandomSource random, Nonces nonces) {
+public record Environment(
+        Scheduler clock, WallClock wallClock, RandomSource random, Nonces nonces) {
     public long nanos() {
         return clock.nanos();
     }

@@ -16,8 +16,7 @@ public interface Peers {
     <T> Map<NodeId, T> get(Collection<NodeRecord> nodes, Class<T> report);
 
     /** Like {@link #ask}, for a volume's fence certificates. */
-    Map<NodeId, Schemas.FenceProof> fenceProofs(
-            Collection<NodeRecord> nodes, VolumeId volume);
+    Map<NodeId, Schemas.FenceProof> fenceProofs(Collection<NodeRecord> nodes, VolumeId volume);
 
     /** Has a node try a backup repository. Throws a {@link ControlException} without a reply. */
     Schemas.RepositoryCheck checkRepository(NodeRecord node, String repository);

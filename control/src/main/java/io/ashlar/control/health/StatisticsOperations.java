@@ -137,8 +137,7 @@ public final class StatisticsOperations {
         return counted;
     }
 
-    private static Counted counted(
-            Schemas.@Nullable OwnerCounts then, Schemas.OwnerCounts now) {
+    private static Counted counted(Schemas.@Nullable OwnerCounts then, Schemas.OwnerCounts now) {
         SortedMap<VolumeId, IoSample> total = samples(now);
         if (then == null
                 || !then.incarnation().equals(now.incarnation())

@@ -64,10 +64,7 @@ public final class Mapper {
     }
 
     private static HostCommand.MapWithMode mapping(
-            MappingTarget target,
-            VolumeId volume,
-            boolean isSnapshot,
-            Schemas.MapVolume request) {
+            MappingTarget target, VolumeId volume, boolean isSnapshot, Schemas.MapVolume request) {
         int lun = Objects.requireNonNullElse(request.lun(), -1);
         boolean avoidsReuse = Boolean.TRUE.equals(request.avoidLunReuse());
         if (avoidsReuse && lun != -1) {
@@ -100,7 +97,8 @@ public final class Mapper {
         }
         String name = mapping.target().name();
         return switch (mapping.target().kind()) {
-            case HOST -> new HostCommand.MapVolume(new Mapping(name, mapping.volume(), mapping.lun()));
+            case HOST ->
+                    new HostCommand.MapVolume(new Mapping(name, mapping.volume(), mapping.lun()));
             case GROUP -> new HostCommand.MapVolumeToGroup(name, mapping.volume(), mapping.lun());
             case ANY_HOST -> new HostCommand.MapToEveryHost(mapping.volume(), mapping.lun());
         };

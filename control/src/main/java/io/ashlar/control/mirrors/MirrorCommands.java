@@ -81,7 +81,8 @@ public final class MirrorCommands {
     /** Throws what {@link #submit} would, for a change that needs no barrier. */
     public void check(Mirror mirror, MirrorChange change) {
         control.check(
-                new MirrorCommand.ChangeMirror(mirror.id(), 0, Collections.emptySortedMap(), change));
+                new MirrorCommand.ChangeMirror(
+                        mirror.id(), 0, Collections.emptySortedMap(), change));
     }
 
     /** The command that creates the copy of a peer's volume. */

@@ -31,9 +31,7 @@ final class MirrorViews {
                 mirror.peer(),
                 mirror.role().label(),
                 summary(mirror, now),
-                mirror.volumes().keySet().stream()
-                        .map(id -> state.volume(id).name())
-                        .toList(),
+                mirror.volumes().keySet().stream().map(id -> state.volume(id).name()).toList(),
                 settings.rpoSeconds(),
                 settings.bytesPerSecond(),
                 settings.isPaused(),

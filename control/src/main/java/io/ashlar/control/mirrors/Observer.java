@@ -58,8 +58,7 @@ final class Observer {
             mirror.volume(volume.key())
                     .ifPresent(id -> {
                         MirrorAttributes sent = areMirrored ? atPoint.get(id) : null;
-                        String expected =
-                                sent == null ? state.volume(id).name() : sent.name();
+                        String expected = sent == null ? state.volume(id).name() : sent.name();
                         if (!expected.equals(volume.name())
                                 && Projects.isWellFormed(volume.name())) {
                             names.put(id, volume.name());

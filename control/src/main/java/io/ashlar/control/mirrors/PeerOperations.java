@@ -111,8 +111,7 @@ public final class PeerOperations {
         return volumes;
     }
 
-    public List<Schemas.PeerAttributes> attributes(
-            Caller.OfPeer caller, UUID id, UUID point) {
+    public List<Schemas.PeerAttributes> attributes(Caller.OfPeer caller, UUID id, UUID point) {
         Mirror mirror = mirror(control.current(), caller, id);
         if (!mirror.role().sends()
                 || mirror.newest().filter(each -> each.id().equals(point)).isEmpty()) {
@@ -159,8 +158,7 @@ public final class PeerOperations {
                 services.reader().read(volume, Window.parse(ranges, volume.snapshot().bytes())));
     }
 
-    public Schemas.PeerDigest digest(
-            Caller.OfPeer caller, PeerClient.Remote wanted, long from) {
+    public Schemas.PeerDigest digest(Caller.OfPeer caller, PeerClient.Remote wanted, long from) {
         PointReader.Local volume = volume(caller, wanted, wanted.point());
         long bytes = volume.snapshot().bytes();
         long offset = Lookup.offset(from, bytes) / Sizes.BLOCK_BYTES * Sizes.BLOCK_BYTES;

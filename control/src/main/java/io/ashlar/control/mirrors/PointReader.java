@@ -80,8 +80,7 @@ public final class PointReader {
      *
      * @param isEnough whether to stop before {@code end}
      */
-    public Schemas.PeerDigest digest(
-            Local of, long offset, long end, BooleanSupplier isEnough) {
+    public Schemas.PeerDigest digest(Local of, long offset, long end, BooleanSupplier isEnough) {
         MessageDigest hash = sha256();
         Deque<Extent> queue = new ArrayDeque<>();
         long listed = offset;

@@ -83,7 +83,7 @@ final class PointReceiver implements AutoCloseable {
             Duration spread) {
         clock = services.control().env().clock();
         threads = Executors.newThreadPerTaskExecutor(clock.virtualThreads("mirror-window"));
-begunNanos = clock.nanos();
+        begunNanos = clock.nanos();
         spreadNanos = spread.toNanos();
         Mirror.Transfer transfer = mirror.transfer().orElseThrow();
         this.services = services;

@@ -176,7 +176,9 @@ final class TransferPlanner {
     private long layerOf(PeerPoint point, VolumeId id) {
         return extras == null
                 ? 0
-                : extras.layers().getOrDefault(point.id(), Collections.emptySortedMap()).getOrDefault(key(id), 0L);
+                : extras.layers()
+                        .getOrDefault(point.id(), Collections.emptySortedMap())
+                        .getOrDefault(key(id), 0L);
     }
 
     private Optional<MirrorChange> snapshotStep(VolumeId id, UUID stream) {

@@ -70,7 +70,8 @@ public final class ScheduleOperations {
         SnapshotSchedule schedule = new SnapshotSchedule(name, ids, every, at, keep, 0);
         long done = every > 0 ? schedule.due(control.env().millis()) : 0;
         control.submit(
-                new SnapshotCommand.SetSchedule(new SnapshotSchedule(name, ids, every, at, keep, done)));
+                new SnapshotCommand.SetSchedule(
+                        new SnapshotSchedule(name, ids, every, at, keep, done)));
         ControlState made = control.newest();
         SnapshotSchedule set = made.schedules().get(name);
         if (set == null) {

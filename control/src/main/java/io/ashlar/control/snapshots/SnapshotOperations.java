@@ -101,14 +101,12 @@ public final class SnapshotOperations {
         return new Found(state, volume, Lookup.snapshot(state, volume, name));
     }
 
-    public Creation.Result<List<Schemas.Snapshot>> createOrFind(
-            Schemas.CreateSnapshot request) {
+    public Creation.Result<List<Schemas.Snapshot>> createOrFind(Schemas.CreateSnapshot request) {
         return Creation.run(request.existOk(), () -> existing(request), () -> create(request));
     }
 
     /** Snapshots of several volumes match only if they were taken together. */
-    private Optional<List<Schemas.Snapshot>> existing(
-            Schemas.CreateSnapshot request) {
+    private Optional<List<Schemas.Snapshot>> existing(Schemas.CreateSnapshot request) {
         String name = request.name();
         List<String> volumes = request.volumes();
         if (name == null || volumes == null || volumes.stream().anyMatch(Objects::isNull)) {
@@ -157,7 +155,10 @@ public final class SnapshotOperations {
         Labels labels = Labels.ofNew(request.labels());
         ControlState made =
                 barriers.change(
-                        of, held -> labels.applyTo(SnapshotCommand.TakeSnapshots.at(held, name, millis)));
+                        of,
+                        held ->
+                                labels.applyTo(
+                                        SnapshotCommand.TakeSnapshots.at(held, name, millis)));
         if (!haveTheirNames(made, of)) {
             // The local view missed a rename through another node.
             of.forEach(volume -> delete(made, volume.id(), name));
@@ -183,13 +184,13 @@ public final class SnapshotOperations {
             volume.layers()
                     .snapshotNamed(name)
                     .ifPresent(snapshot ->
-                            control.submit(new SnapshotCommand.DeleteSnapshot(id, snapshot.layer())));
+                            control.submit(
+                                    new SnapshotCommand.DeleteSnapshot(id, snapshot.layer())));
         }
     }
 
     /** Renames a snapshot, or changes its protection. */
-    public Schemas.Snapshot change(
-            String volume, String name, Schemas.ChangeSnapshot request) {
+    public Schemas.Snapshot change(String volume, String name, Schemas.ChangeSnapshot request) {
         Found found = find(volume, name);
         SnapshotRecord snapshot = found.snapshot();
         control.submit(
@@ -213,8 +214,7 @@ public final class SnapshotOperations {
     }
 
     /** Sets labels, and removes those that are null. */
-    public Schemas.Snapshot label(
-            String volume, String name, Schemas.LabelVolume request) {
+    public Schemas.Snapshot label(String volume, String name, Schemas.LabelVolume request) {
         Labels labels = Labels.ofChange(request.labels());
         Found found = find(volume, name);
         control.submit(
@@ -230,8 +230,7 @@ public final class SnapshotOperations {
      * Rolls a volume back; returns the snapshot of its former contents, or the target if they are
      * discarded.
      */
-    public Schemas.Snapshot rollBack(
-            String volume, String name, Schemas.RollBack request) {
+    public Schemas.Snapshot rollBack(String volume, String name, Schemas.RollBack request) {
         Found found = find(volume, name);
         VolumeRecord record = Lookup.volume(found.state(), volume);
         long layer = found.snapshot().layer();
@@ -277,8 +276,7 @@ public final class SnapshotOperations {
         }
         ControlState state = control.current();
         SnapshotRecord newest = RewindTarget.snapshot(Lookup.volume(state, name), to);
-        String kept =
-                rollBack(name, newest.name(), new Schemas.RollBack(null, null)).name();
+        String kept = rollBack(name, newest.name(), new Schemas.RollBack(null, null)).name();
         return new Schemas.Rewound(
                 newest.name(), Instant.ofEpochMilli(newest.millis()).toString(), kept);
     }

@@ -82,7 +82,8 @@ public final class SnapshotScheduler {
                             Instant.ofEpochMilli(schedule.doneMillis()));
                 }
                 if (take(schedule, due, now)) {
-                    await(done -> submit(new SnapshotCommand.NoteSchedule(schedule.name(), due), done));
+                    await(done ->
+                            submit(new SnapshotCommand.NoteSchedule(schedule.name(), due), done));
                 } else {
                     failed.put(schedule.name(), now + RETRY_MILLIS);
                 }

@@ -49,7 +49,11 @@ public final class TaskRunner {
             this.task = task;
             supervisor = new Supervisor(task, clock);
             String name = task.name().replace(' ', '-');
-thread = (task.needsPlatformThread() ? clock.platformThreads(name) : clock.virtualThreads(name)).newThread(this::run);
+            thread =
+                    (task.needsPlatformThread()
+                                    ? clock.platformThreads(name)
+                                    : clock.virtualThreads(name))
+                            .newThread(this::run);
         }
 
         private void run() {

@@ -44,7 +44,8 @@ public final class CopyingViews {
                 nodes.stream().mapToLong(Copying::bytesPerSecond).sum());
     }
 
-public static Copying estimate(int replicas, long bytes, long bytesLeft, long bytesPerSecond) {
- Long seconds = bytesPerSecond == 0 ? null : Math.ceilDiv(bytesLeft, bytesPerSecond);
- return new Copying(replicas, bytes, bytesLeft, bytesPerSecond, seconds); }
+    public static Copying estimate(int replicas, long bytes, long bytesLeft, long bytesPerSecond) {
+        Long seconds = bytesPerSecond == 0 ? null : Math.ceilDiv(bytesLeft, bytesPerSecond);
+        return new Copying(replicas, bytes, bytesLeft, bytesPerSecond, seconds);
+    }
 }

@@ -27,8 +27,7 @@ public final class ProjectViews {
                 .toList();
     }
 
-    private static Schemas.Project view(
-            String name, ProjectAmounts quotas, ProjectUsage usage) {
+    private static Schemas.Project view(String name, ProjectAmounts quotas, ProjectUsage usage) {
         return new Schemas.Project(
                 name,
                 new Schemas.Quotas(

@@ -16,16 +16,14 @@ public final class UpgradeViews {
 
     public static Schemas.Formats formats(ControlState state) {
         FormatVersion active = state.versions().formats();
-        return new Schemas.Formats(
-                active.number(), active.wire(), active.state(), active.device());
+        return new Schemas.Formats(active.number(), active.wire(), active.state(), active.device());
     }
 
     static Schemas.@Nullable Build build(ControlState state, NodeId node) {
         Build build = state.versions().builds().get(node);
         return build == null
                 ? null
-                : new Schemas.Build(
-                        build.software(), build.oldestFormat(), build.newestFormat());
+                : new Schemas.Build(build.software(), build.oldestFormat(), build.newestFormat());
     }
 
     /** The nodes that do not support the newest format version that any node does. */

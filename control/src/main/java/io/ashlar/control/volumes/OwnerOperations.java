@@ -181,17 +181,14 @@ public final class OwnerOperations {
 
     /** How many requests for a volume the reachable nodes have rejected as fenced. */
     long refused(ControlState state, VolumeId volume) {
-        return ask(state, volume).values().stream()
-                .mapToLong(Schemas.FenceProof::refused)
-                .sum();
+        return ask(state, volume).values().stream().mapToLong(Schemas.FenceProof::refused).sum();
     }
 
     private Map<NodeId, Schemas.FenceProof> ask(ControlState state, VolumeId volume) {
         NodeId self = local.self().node();
         List<NodeRecord> others =
                 state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
-        Map<NodeId, Schemas.FenceProof> answers =
-                new TreeMap<>(peers.fenceProofs(others, volume));
+        Map<NodeId, Schemas.FenceProof> answers = new TreeMap<>(peers.fenceProofs(others, volume));
         answers.put(self, localProof(volume));
         return answers;
     }

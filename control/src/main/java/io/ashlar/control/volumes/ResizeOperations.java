@@ -144,8 +144,10 @@ public final class ResizeOperations {
             // Ignores the request's deadline: the volume has already shrunk.
             control.submitPlain(new SnapshotCommand.DeleteSnapshot(volume.id(), kept.layer()));
         } finally {
-            control.submitPlain(new SnapshotCommand.EndCopyPoint(volume.id(), looked.layer(), false));
-            control.submitPlain(new SnapshotCommand.EndCopyPoint(volume.id(), looked.layer(), true));
+            control.submitPlain(
+                    new SnapshotCommand.EndCopyPoint(volume.id(), looked.layer(), false));
+            control.submitPlain(
+                    new SnapshotCommand.EndCopyPoint(volume.id(), looked.layer(), true));
         }
     }
 

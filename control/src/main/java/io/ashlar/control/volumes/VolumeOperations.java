@@ -128,17 +128,23 @@ public final class VolumeOperations {
         ControlState state = control.current();
         Pool pool = pool(state, request);
         AnyHostLun lun = AnyHostLun.of(request.anyHost(), request.lun());
-Durability durability = isReplicated(request.durability()) ? Durability.REPLICATED : Durability.SYNC;
+        Durability durability =
+                isReplicated(request.durability()) ? Durability.REPLICATED : Durability.SYNC;
         return new VolumeCommand.CreateVolume(
-                        name,
-                        pool.name(),
-                        bytes,
-                        chunkBytes,
-                        logicalBlockBytes,
-                        control.env().random().nextInt(pool.striping().initial()),
-                        owner(state),
-                        lun.fixed(), lun.isAutomatic(),
- Boolean.TRUE.equals(request.encrypted()) ? Optional.of(VolumeKey.create(keys.shared())) : Optional.empty(), durability, Labels.ofNew(request.labels()).set());
+                name,
+                pool.name(),
+                bytes,
+                chunkBytes,
+                logicalBlockBytes,
+                control.env().random().nextInt(pool.striping().initial()),
+                owner(state),
+                lun.fixed(),
+                lun.isAutomatic(),
+                Boolean.TRUE.equals(request.encrypted())
+                        ? Optional.of(VolumeKey.create(keys.shared()))
+                        : Optional.empty(),
+                durability,
+                Labels.ofNew(request.labels()).set());
     }
 
     static boolean isReplicated(@Nullable String durability) {
@@ -267,7 +273,12 @@ Durability durability = isReplicated(request.durability()) ? Durability.REPLICAT
     private void trash(String name) {
         long millis = control.env().millis();
         unmapping.run(
-                () -> change(name, v -> new VolumeCommand.TrashVolume(v.id(), v.accessEpoch(), millis)),
+                () ->
+                        change(
+                                name,
+                                v ->
+                                        new VolumeCommand.TrashVolume(
+                                                v.id(), v.accessEpoch(), millis)),
                 state -> liveOrLastTrashed(state, name).stream().toList());
     }
 

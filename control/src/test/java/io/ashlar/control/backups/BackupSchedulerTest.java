@@ -163,7 +163,8 @@ class BackupSchedulerTest {
 
     @Test
     void aFailedTaskMovesToTheNextNodeAfterAGrowingDelayAndFencesItsWorker() {
-        Assignment first = new Assignment(metadata, System::nanoTime, "db", task().id(), task().kind());
+        Assignment first =
+                new Assignment(metadata, System::nanoTime, "db", task().id(), task().kind());
         for (int failures = 1; failures <= 3; failures++) {
             update(next -> next.task = next.task.map(BackupTask::failed));
             runFor(5 << (failures - 1));

@@ -179,7 +179,12 @@ final class ModelCluster {
                 .filter(task -> !task.isFailed())
                 .ifPresent(task ->
                         new BackupWorker(
-                                        new Assignment(metadata, System::nanoTime, policy().name(), task.id(), task.kind()),
+                                        new Assignment(
+                                                metadata,
+                                                System::nanoTime,
+                                                policy().name(),
+                                                task.id(),
+                                                task.kind()),
                                         context())
                                 .run());
     }

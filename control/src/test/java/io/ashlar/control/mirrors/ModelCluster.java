@@ -100,9 +100,7 @@ final class ModelCluster {
 
     /** Whether a host can write to it. */
     boolean serves(VolumeId id) {
-        return volume(id) != null
-                && volume(id).anyHostLun() >= 0
-                && state.permits(id, "host");
+        return volume(id) != null && volume(id).anyHostLun() >= 0 && state.permits(id, "host");
     }
 
     static VolumeCommand.CreateVolume creation(String name, long bytes) {
@@ -111,8 +109,7 @@ final class ModelCluster {
     }
 
     boolean apply(Command command) {
-        Result result =
-                ControlStateMachine.apply(state, state.index() + 1, command);
+        Result result = ControlStateMachine.apply(state, state.index() + 1, command);
         state = result.state();
         lastRefusal =
                 result.outcome() instanceof Outcome.Rejected rejected ? rejected.reason() : null;

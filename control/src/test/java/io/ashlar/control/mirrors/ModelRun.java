@@ -89,7 +89,8 @@ final class ModelRun {
 
     VolumeId newVolume(ModelCluster side) {
         side.apply(
-                ModelCluster.creation(prefix + "v" + ++counter, 3 * ModelCluster.BLOCK).forEveryHost(true));
+                ModelCluster.creation(prefix + "v" + ++counter, 3 * ModelCluster.BLOCK)
+                        .forEveryHost(true));
         return side.state.volumes().lastKey();
     }
 
@@ -148,7 +149,8 @@ final class ModelRun {
                                             volume.bytes(),
                                             volume.bytes() + ModelCluster.BLOCK));
                     case 1 -> side.apply(new SnapshotCommand.Revert(id, epoch, layer));
-                    case 2 -> side.apply(new SnapshotCommand.FormatVolume(id, epoch, volume.layer()));
+                    case 2 ->
+                            side.apply(new SnapshotCommand.FormatVolume(id, epoch, volume.layer()));
                     case 3 -> side.apply(new SnapshotCommand.DeleteSnapshot(id, layer));
                     case 4 -> side.apply(new VolumeCommand.TrashVolume(id, epoch, 1));
                     case 5 ->
@@ -464,7 +466,8 @@ final class ModelRun {
 
         for (ModelCluster side : sides) {
             upgrade(side);
-            side.apply(new ProjectCommand.SetQuotas(ModelCluster.PROJECT, ModelCluster.quotas(1000)));
+            side.apply(
+                    new ProjectCommand.SetQuotas(ModelCluster.PROJECT, ModelCluster.quotas(1000)));
         }
         calmMillis = millis();
         counter += 100; // skipped snapshots are due again

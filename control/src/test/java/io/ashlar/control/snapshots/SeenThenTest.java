@@ -43,7 +43,9 @@ class SeenThenTest {
     private void take(String name, long second) {
         metadata.apply(
                 new SnapshotCommand.TakeSnapshots(
-                        List.of(new SnapshotCommand.TakeSnapshots.Part(id, 1)), name, second * 1000));
+                        List.of(new SnapshotCommand.TakeSnapshots.Part(id, 1)),
+                        name,
+                        second * 1000));
     }
 
     private void rollBack(String to, String keep, long second) {

@@ -24,6 +24,9 @@ class CopyingViewsTest {
     @Test
     void nothingIsPromisedWithoutProgress() {
         assertThat(CopyingViews.sum(List.of(), 10)).isNull();
-        assertThat(CopyingViews.sum(List.of(CopyingViews.estimate(1, 100, 100, 0)), 0).secondsLeft()).isNull();
+        assertThat(
+                        CopyingViews.sum(List.of(CopyingViews.estimate(1, 100, 100, 0)), 0)
+                                .secondsLeft())
+                .isNull();
     }
 }

@@ -138,7 +138,8 @@ final class OwnerBalancerTest {
             var owner = metadata.state().nodes().get(new NodeId(node)).process();
             String name = "v" + metadata.state().nextVolumeId();
             metadata.apply(
-                    new VolumeCommand.CreateVolume(name, "default", 4096, 1 << 22, 512, 0, owner, -1));
+                    new VolumeCommand.CreateVolume(
+                            name, "default", 4096, 1 << 22, 512, 0, owner, -1));
             created.add(metadata.state().volumes().lastKey());
         }
         return created;
@@ -193,7 +194,8 @@ final class OwnerBalancerTest {
     void aVolumeMovesOnlyWhereItsHostHasAPath() throws InterruptedException {
         metadata.apply(new HostCommand.CreateHost(HOST));
         for (VolumeId volume : create(12, 1)) {
-            metadata.apply(new HostCommand.MapVolume(new Mapping(HOST, volume, (int) volume.value())));
+            metadata.apply(
+                    new HostCommand.MapVolume(new Mapping(HOST, volume, (int) volume.value())));
         }
         nodes.paths.add(new HostPath(HOST, 1, "iscsi", "a", "tcp"));
         nodes.paths.add(new HostPath(HOST, 3, "iscsi", "b", "tcp"));

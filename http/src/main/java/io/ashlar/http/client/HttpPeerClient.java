@@ -70,7 +70,8 @@ public final class HttpPeerClient implements PeerClient {
                 link.addresses().stream()
                         .map(address -> (isSecure ? "https://" : "http://") + address)
                         .toList();
-        SSLContext tls = isSecure ? ClusterTrust.pinned(link.caFingerprint()).context() : TlsContexts.none();
+        SSLContext tls =
+                isSecure ? ClusterTrust.pinned(link.caFingerprint()).context() : TlsContexts.none();
         // No callback blocks, and handing each TLS record to another thread costs more than
         // decrypting it.
         client = new ApiClient(tls, CONNECT_TIMEOUT, Runnable::run);
@@ -141,8 +142,7 @@ public final class HttpPeerClient implements PeerClient {
 
     @Override
     public Schemas.PeerDigest digest(Remote volume, long offset) {
-        return parse(
-                read(path(volume) + "/digest?offset=" + offset), Schemas.PeerDigest.class);
+        return parse(read(path(volume) + "/digest?offset=" + offset), Schemas.PeerDigest.class);
     }
 
     private byte[] read(String path) {
@@ -169,17 +169,19 @@ public final class HttpPeerClient implements PeerClient {
             throws InterruptedException {
         long end = clock.nanos() + timeout.toNanos();
         // The timeout for the response's headers leaves time for another node.
-Duration headers = Duration.ofSeconds(Math.min(20, timeout.toSeconds() / 2));
-var request = new Request(body == null ? "GET" : "POST", path, body, headers).token(token);
-ControlException failure = unreachable("timed out");
+        Duration headers = Duration.ofSeconds(Math.min(20, timeout.toSeconds() / 2));
+        var request = new Request(body == null ? "GET" : "POST", path, body, headers).token(token);
+        ControlException failure = unreachable("timed out");
         for (String url : inOrder()) {
             long left = end - clock.nanos();
             if (left <= 0) {
                 break;
             }
             try {
- Response response = client.send(URI.create(url), request, Duration.ofNanos(left), BODY_BYTES_MAX);
- if (response.isSuccess()) {
+                Response response =
+                        client.send(
+                                URI.create(url), request, Duration.ofNanos(left), BODY_BYTES_MAX);
+                if (response.isSuccess()) {
                     failedNanos.remove(url);
                     return response.body();
                 }
@@ -187,13 +189,13 @@ ControlException failure = unreachable("timed out");
                 if (response.status() < 500) {
                     throw failure;
                 }
-            } catch (IOException e) { failure = unreachable(Reason.of(e)); }
+            } catch (IOException e) {
+                failure = unreachable(Reason.of(e));
+            }
             failedNanos.put(url, clock.nanos());
         }
         throw failure;
     }
-
-
 
     /** Round robin; nodes that have failed lately come last, the latest failure at the end. */
     private List<String> inOrder() {
@@ -207,7 +209,8 @@ ControlException failure = unreachable("timed out");
         return order;
     }
 
-    private ControlException refusal(Response response) { Schemas.Failure failure = response.failure().orElseThrow(this::wrongServer);
+    private ControlException refusal(Response response) {
+        Schemas.Failure failure = response.failure().orElseThrow(this::wrongServer);
         return ControlException.conflict(
                 REFUSED,
                 "peer " + name + ": " + PeerClient.printable(failure.message()),

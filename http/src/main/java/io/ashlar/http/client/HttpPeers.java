@@ -35,7 +35,9 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
 
     /** In a secure cluster this node's certificate authenticates its requests. */
     public HttpPeers(Optional<PeerTls> tls) {
-        SSLContext context = tls.map(peer -> peer.trust().withServersIn(peer.membership()).context(peer.keys())).orElseGet(TlsContexts::none);
+        SSLContext context =
+                tls.map(peer -> peer.trust().withServersIn(peer.membership()).context(peer.keys()))
+                        .orElseGet(TlsContexts::none);
         scheme = tls.isPresent() ? "https://" : "http://";
         client = new ApiClient(context, TIMEOUT, Executors.newVirtualThreadPerTaskExecutor());
     }
@@ -65,7 +67,10 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
     }
 
     private <T> void get(NodeRecord node, String path, Class<T> type, Map<NodeId, T> answers) {
-        try { answers.put(node.id(), ClientJson.MAPPER.readValue(download(node, path, TIMEOUT), type)); } catch (RuntimeException e) {
+        try {
+            answers.put(
+                    node.id(), ClientJson.MAPPER.readValue(download(node, path, TIMEOUT), type));
+        } catch (RuntimeException e) {
             // No response, or an unparsable one: the node counts as down.
         }
     }
@@ -91,7 +96,9 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
         return response.body();
     }
 
-    private Response send(NodeRecord node, Request request) { try { return client.send(URI.create(scheme + node.addresses().api()), request);
+    private Response send(NodeRecord node, Request request) {
+        try {
+            return client.send(URI.create(scheme + node.addresses().api()), request);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw silent(node, "interrupted");
@@ -114,6 +121,8 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
 
     /** Headers that make the other node audit the original caller. */
     private static void addOrigin(Request request, AdminRequest origin) {
-request.header(ApiRequest.FOR_HEADER, origin.address()).header(ApiRequest.USER_HEADER, origin.user()).header(ApiRequest.TOKEN_HEADER, origin.token());
+        request.header(ApiRequest.FOR_HEADER, origin.address())
+                .header(ApiRequest.USER_HEADER, origin.user())
+                .header(ApiRequest.TOKEN_HEADER, origin.token());
     }
 }

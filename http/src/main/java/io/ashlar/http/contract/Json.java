@@ -20,7 +20,5 @@ public final class Json {
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .build();
 
-
-
     private Json() {}
 }

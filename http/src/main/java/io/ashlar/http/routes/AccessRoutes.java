@@ -26,8 +26,7 @@ final class AccessRoutes {
                 (r, p) ->
                         ApiResponse.secret(
                                 201,
-                                ops.tokens.create(
-                                        r.body(Schemas.CreateToken.class), r.caller())));
+                                ops.tokens.create(r.body(Schemas.CreateToken.class), r.caller())));
         routes.delete(
                 "/v1/tokens/{token}",
                 (r, p) -> ops.tokens.revoke(p.get("token"), r.flag("keepCreated"), r.caller()));
@@ -75,16 +74,13 @@ final class AccessRoutes {
         String project = "/v1/projects/{project}";
         routes.named("/v1/projects", r -> ops.projects.list(), Schemas.Project::name);
         routes.create(
-                "/v1/projects",
-                (r, p) -> ops.projects.create(r.body(Schemas.CreateProject.class)));
+                "/v1/projects", (r, p) -> ops.projects.create(r.body(Schemas.CreateProject.class)));
         routes.get(project, (r, p) -> ops.projects.show(p.get("project")));
         routes.delete(project, (r, p) -> ops.projects.delete(p.get("project")));
         routes.add(
                 "PUT",
                 project + "/quotas",
-                (r, p) ->
-                        ops.projects.setQuotas(
-                                p.get("project"), r.body(Schemas.Quotas.class)));
+                (r, p) -> ops.projects.setQuotas(p.get("project"), r.body(Schemas.Quotas.class)));
         routes.add(
                 "PUT",
                 project + "/hosts/{host}",

@@ -18,8 +18,7 @@ final class BackupRoutes {
                 one,
                 (r, p) ->
                         ops.repositories.set(
-                                p.get("repository"),
-                                r.body(Schemas.SetBackupRepository.class)));
+                                p.get("repository"), r.body(Schemas.SetBackupRepository.class)));
         routes.delete(one, (r, p) -> ops.repositories.delete(p.get("repository")));
         routes.get(one + "/check", (r, p) -> ops.repositories.checkAll(p.get("repository")));
         routes.get(
@@ -43,15 +42,12 @@ final class BackupRoutes {
         routes.add("POST", one + "/prune", (r, p) -> ops.backups.prune(p.get("repository")));
 
         String policy = "/v1/backup-policies/{policy}";
-        routes.named(
-                "/v1/backup-policies", r -> ops.policies.list(), Schemas.BackupPolicy::name);
+        routes.named("/v1/backup-policies", r -> ops.policies.list(), Schemas.BackupPolicy::name);
         routes.get(policy, (r, p) -> ops.policies.show(p.get("policy")));
         routes.add(
                 "PUT",
                 policy,
-                (r, p) ->
-                        ops.policies.set(
-                                p.get("policy"), r.body(Schemas.SetBackupPolicy.class)));
+                (r, p) -> ops.policies.set(p.get("policy"), r.body(Schemas.SetBackupPolicy.class)));
         routes.delete(policy, (r, p) -> ops.policies.delete(p.get("policy")));
         routes.add("POST", policy + "/run", (r, p) -> ops.policies.run(p.get("policy")));
         routes.add("POST", policy + "/verify", (r, p) -> ops.policies.verify(p.get("policy")));

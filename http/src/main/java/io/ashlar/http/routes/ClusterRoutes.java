@@ -46,8 +46,7 @@ final class ClusterRoutes {
                 "PUT",
                 node + "/state",
                 (r, p) ->
-                        ops.nodes.setState(
-                                p.get("node"), r.body(Schemas.NodeState.class).state()));
+                        ops.nodes.setState(p.get("node"), r.body(Schemas.NodeState.class).state()));
         routes.add(
                 "POST",
                 node + "/replace",
@@ -62,9 +61,7 @@ final class ClusterRoutes {
                 node + "/devices/{device}/state",
                 (r, p) ->
                         ops.devices.setState(
-                                p.get("node"),
-                                p.get("device"),
-                                r.body(Schemas.DeviceState.class)));
+                                p.get("node"), p.get("device"), r.body(Schemas.DeviceState.class)));
         routes.raw(
                 "POST",
                 node + "/devices/{device}/replace",
@@ -72,8 +69,7 @@ final class ClusterRoutes {
 
         String pool = "/v1/pools/{pool}";
         routes.numbered("/v1/pools", r -> ops.pools.list(), Schemas.Pool::id);
-        routes.create(
-                "/v1/pools", (r, p) -> ops.pools.create(r.body(Schemas.CreatePool.class)));
+        routes.create("/v1/pools", (r, p) -> ops.pools.create(r.body(Schemas.CreatePool.class)));
         routes.get(pool, (r, p) -> ops.pools.show(p.get("pool")));
         routes.delete(pool, (r, p) -> ops.pools.delete(p.get("pool")));
         routes.add(

@@ -10,8 +10,7 @@ final class HostRoutes {
     static void add(Routes routes, Operations ops) {
         String host = "/v1/hosts/{host}";
         routes.named("/v1/hosts", r -> ops.hosts.list(), Schemas.Host::name);
-        routes.create(
-                "/v1/hosts", (r, p) -> ops.hosts.create(r.body(Schemas.CreateHost.class)));
+        routes.create("/v1/hosts", (r, p) -> ops.hosts.create(r.body(Schemas.CreateHost.class)));
         routes.get(host, (r, p) -> ops.hosts.show(p.get("host")));
         routes.delete(host, (r, p) -> ops.hosts.delete(p.get("host")));
         routes.add(
@@ -30,9 +29,7 @@ final class HostRoutes {
                 host + "/chap",
                 (r, p) ->
                         ops.hostSecrets.setChap(
-                                p.get("host"),
-                                r.body(Schemas.HostChap.class),
-                                r.flag("force")));
+                                p.get("host"), r.body(Schemas.HostChap.class), r.flag("force")));
         routes.add(
                 "DELETE",
                 host + "/chap",
@@ -42,9 +39,7 @@ final class HostRoutes {
                 host + "/dhchap",
                 (r, p) ->
                         ops.hostSecrets.setDhchap(
-                                p.get("host"),
-                                r.body(Schemas.HostDhchap.class),
-                                r.flag("force")));
+                                p.get("host"), r.body(Schemas.HostDhchap.class), r.flag("force")));
         routes.add(
                 "DELETE",
                 host + "/dhchap",
@@ -66,17 +61,14 @@ final class HostRoutes {
                 host + "/volumes/{volume}",
                 (r, p) ->
                         ops.hosts.map(
-                                p.get("host"),
-                                p.get("volume"),
-                                r.body(Schemas.MapVolume.class)));
+                                p.get("host"), p.get("volume"), r.body(Schemas.MapVolume.class)));
         routes.delete(
                 host + "/volumes/{volume}",
                 (r, p) -> ops.hosts.unmap(p.get("host"), p.get("volume")));
         routes.add(
                 "PUT",
                 "/v1/volumes/{volume}/any-host",
-                (r, p) ->
-                        ops.hosts.mapToEvery(p.get("volume"), r.body(Schemas.MapVolume.class)));
+                (r, p) -> ops.hosts.mapToEvery(p.get("volume"), r.body(Schemas.MapVolume.class)));
         routes.delete(
                 "/v1/volumes/{volume}/any-host",
                 (r, p) -> ops.hosts.unmapFromEvery(p.get("volume")));
@@ -100,9 +92,7 @@ final class HostRoutes {
                 group + "/volumes/{volume}",
                 (r, p) ->
                         ops.hostGroups.map(
-                                p.get("group"),
-                                p.get("volume"),
-                                r.body(Schemas.MapVolume.class)));
+                                p.get("group"), p.get("volume"), r.body(Schemas.MapVolume.class)));
         routes.delete(
                 group + "/volumes/{volume}",
                 (r, p) -> ops.hostGroups.unmap(p.get("group"), p.get("volume")));

@@ -34,8 +34,7 @@ final class MirrorRoutes {
         routes.add(
                 "PATCH",
                 peer,
-                (r, p) ->
-                        ops.pairing.change(p.get("peer"), r.body(Schemas.ChangePeer.class)));
+                (r, p) -> ops.pairing.change(p.get("peer"), r.body(Schemas.ChangePeer.class)));
         routes.delete(peer, (r, p) -> ops.pairing.remove(p.get("peer"), r.flag("force")));
 
         String one = "/v1/mirrors/{mirror}";
@@ -67,8 +66,7 @@ final class MirrorRoutes {
                 "/v1/peer/pairing",
                 (r, p) -> {
                     Caller.OfPeer caller = r.caller().peer();
-                    UUID cluster =
-                            ops.pairing.accept(r.body(Schemas.PeerPairing.class), caller);
+                    UUID cluster = ops.pairing.accept(r.body(Schemas.PeerPairing.class), caller);
                     audit.record(r, Map.of("cluster", cluster.toString()));
                     return ApiResponse.empty();
                 });

@@ -24,8 +24,7 @@ final class SnapshotRoutes {
                 "/v1/snapshots",
                 (r, p) ->
                         ApiResponse.of(
-                                ops.snapshots.createOrFind(
-                                        r.body(Schemas.CreateSnapshot.class))));
+                                ops.snapshots.createOrFind(r.body(Schemas.CreateSnapshot.class))));
         routes.get(one, (r, p) -> ops.snapshots.show(p.get("volume"), p.get("snapshot")));
         routes.add(
                 "PATCH",
@@ -58,9 +57,7 @@ final class SnapshotRoutes {
         routes.add(
                 "POST",
                 "/v1/volumes/{volume}/rewind",
-                (r, p) ->
-                        ops.snapshots.rewind(
-                                p.get("volume"), r.body(Schemas.Rewind.class)));
+                (r, p) -> ops.snapshots.rewind(p.get("volume"), r.body(Schemas.Rewind.class)));
 
         routes.raw(
                 "POST",
@@ -77,17 +74,13 @@ final class SnapshotRoutes {
                 (r, p) ->
                         ApiResponse.of(
                                 ops.clones.clone(
-                                        p.get("volume"),
-                                        null,
-                                        r.body(Schemas.CloneVolume.class))));
+                                        p.get("volume"), null, r.body(Schemas.CloneVolume.class))));
 
         routes.named("/v1/schedules", r -> ops.schedules.list(), Schemas.Schedule::name);
         routes.add(
                 "PUT",
                 "/v1/schedules/{schedule}",
-                (r, p) ->
-                        ops.schedules.set(
-                                p.get("schedule"), r.body(Schemas.SetSchedule.class)));
+                (r, p) -> ops.schedules.set(p.get("schedule"), r.body(Schemas.SetSchedule.class)));
         routes.delete(
                 "/v1/schedules/{schedule}", (r, p) -> ops.schedules.delete(p.get("schedule")));
     }

@@ -60,9 +60,7 @@ final class TransferRoutes {
         routes.add(
                 "POST",
                 volume + "/import",
-                (r, p) ->
-                        ops.imports.begin(
-                                p.get("volume"), r.body(Schemas.BeginImport.class)));
+                (r, p) -> ops.imports.begin(p.get("volume"), r.body(Schemas.BeginImport.class)));
         routes.addData(
                 "PUT", volume + "/import/data", (r, p) -> write(ops.imports, p.get("volume"), r));
         routes.addData(
@@ -75,9 +73,7 @@ final class TransferRoutes {
         routes.add(
                 "POST",
                 volume + "/import/finish",
-                (r, p) ->
-                        ops.imports.finish(
-                                p.get("volume"), r.body(Schemas.FinishImport.class)));
+                (r, p) -> ops.imports.finish(p.get("volume"), r.body(Schemas.FinishImport.class)));
         routes.delete(volume + "/import", (r, p) -> ops.imports.cancel(p.get("volume")));
     }
 

@@ -11,15 +11,13 @@ final class VolumeRoutes {
 
     static void add(Routes routes, Operations ops) {
         String one = "/v1/volumes/{volume}";
-        routes.numbered(
-                "/v1/volumes", r -> ops.volumes.list(r.query("label")), Schemas.Volume::id);
+        routes.numbered("/v1/volumes", r -> ops.volumes.list(r.query("label")), Schemas.Volume::id);
         routes.raw(
                 "POST",
                 "/v1/volumes",
                 (r, p) ->
                         ApiResponse.of(
-                                ops.volumes.createOrFind(
-                                        r.body(Schemas.CreateVolume.class))));
+                                ops.volumes.createOrFind(r.body(Schemas.CreateVolume.class))));
         routes.get(one, (r, p) -> ops.volumes.show(p.get("volume")));
         routes.add(
                 "PATCH",
@@ -44,21 +42,16 @@ final class VolumeRoutes {
         routes.add(
                 "PUT",
                 one + "/name",
-                (r, p) ->
-                        ops.volumes.rename(
-                                p.get("volume"), r.body(Schemas.RenameVolume.class)));
+                (r, p) -> ops.volumes.rename(p.get("volume"), r.body(Schemas.RenameVolume.class)));
         routes.add(
                 "PATCH",
                 one + "/labels",
-                (r, p) ->
-                        ops.volumes.label(
-                                p.get("volume"), r.body(Schemas.LabelVolume.class)));
+                (r, p) -> ops.volumes.label(p.get("volume"), r.body(Schemas.LabelVolume.class)));
         routes.add(
                 "PUT",
                 one + "/settings",
                 (r, p) ->
-                        ops.durability.set(
-                                p.get("volume"), r.body(Schemas.VolumeSettings.class)));
+                        ops.durability.set(p.get("volume"), r.body(Schemas.VolumeSettings.class)));
         routes.add(
                 "PUT",
                 one + "/qos",
@@ -74,15 +67,11 @@ final class VolumeRoutes {
 
         routes.numbered("/v1/trash", r -> ops.trash.list(), Schemas.TrashedVolume::id);
         routes.numbered(
-                "/v1/deleted-volumes",
-                r -> ops.trash.listDeleted(),
-                Schemas.DeletedVolume::id);
+                "/v1/deleted-volumes", r -> ops.trash.listDeleted(), Schemas.DeletedVolume::id);
         routes.add(
                 "POST",
                 "/v1/trash/{volume}/restore",
-                (r, p) ->
-                        ops.trash.restore(
-                                p.get("volume"), r.body(Schemas.RestoreVolume.class)));
+                (r, p) -> ops.trash.restore(p.get("volume"), r.body(Schemas.RestoreVolume.class)));
         routes.delete("/v1/trash/{volume}", (r, p) -> ops.trash.purge(p.get("volume")));
     }
 }

@@ -65,7 +65,8 @@ class AdminApiTest extends ApiFixture {
         JobStamp stamp = new JobStamp(new NodeId(1), 0, true);
         metadata.lag(
                 new ClusterCommand.RegisterNode(Fixtures.node(4, 104)),
-                new ClusterCommand.SetAdminState(new NodeId(4), NodeRecord.AdminState.CORDONED, stamp));
+                new ClusterCommand.SetAdminState(
+                        new NodeId(4), NodeRecord.AdminState.CORDONED, stamp));
         assertThat(get("/v1/status", Schemas.Status.class).nodes()).hasSize(4);
         metadata.lag(new ClusterCommand.RemoveNode(new NodeId(4)));
         assertThat(get("/v1/nodes", Schemas.Node[].class)).hasSize(3);
@@ -111,8 +112,7 @@ class AdminApiTest extends ApiFixture {
                 .extracting(node -> node.voter())
                 .containsExactly(true, false, true);
         nodeTwoReports = "{\"canVote\": true}";
-        assertThat(get("/v1/status", Schemas.Status.class).nodes())
-                .allMatch(node -> node.voter());
+        assertThat(get("/v1/status", Schemas.Status.class).nodes()).allMatch(node -> node.voter());
     }
 
     /** A node that answers but is stalled must not pass for healthy. */
@@ -239,8 +239,7 @@ class AdminApiTest extends ApiFixture {
                         .isEqualTo(send("GET", path, "").status());
                 continue;
             }
-            Schemas.Failure failure =
-                    failure(query(words[0], path, "dryrun=true", "{}"), 400);
+            Schemas.Failure failure = failure(query(words[0], path, "dryrun=true", "{}"), 400);
             assertThat(failure.message()).as(route).contains("'dryrun'");
         }
         assertThat(metadata.state()).isEqualTo(before);

@@ -131,7 +131,10 @@ public class ApiFixture {
                         new ControlAccess(metadata, env),
                         node,
                         peers,
-                        (name, link, token) -> new HttpPeerClient(name, link, token, env.clock()), new Repositories(() -> node.keys().keys(), StoreLocation::open, env.clock()), security);
+                        (name, link, token) -> new HttpPeerClient(name, link, token, env.clock()),
+                        new Repositories(
+                                () -> node.keys().keys(), StoreLocation::open, env.clock()),
+                        security);
         return new AdminApi(operations, peers, (bundle, bytes) -> diagnostics.addTo(bundle, bytes));
     }
 
@@ -502,7 +505,8 @@ public class ApiFixture {
     void run(Build build, int... nodes) {
         for (int node : nodes) {
             var record = metadata.state().nodes().get(new NodeId(node));
-            metadata.apply(new ClusterCommand.Announce(new ClusterCommand.ReturnNode(record), build));
+            metadata.apply(
+                    new ClusterCommand.Announce(new ClusterCommand.ReturnNode(record), build));
         }
     }
 
@@ -530,8 +534,7 @@ public class ApiFixture {
 
     public Schemas.Failure failure(ApiResponse response, int status) {
         assertThat(response.status()).isEqualTo(status);
-        Schemas.Failure failure =
-                Json.MAPPER.readValue(response.body(), Schemas.Failure.class);
+        Schemas.Failure failure = Json.MAPPER.readValue(response.body(), Schemas.Failure.class);
         assertThat(failure.message()).isNotBlank();
         assertThat(failure.remedy()).isNotBlank();
         return failure;

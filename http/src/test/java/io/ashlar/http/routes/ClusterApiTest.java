@@ -45,8 +45,7 @@ class ClusterApiTest extends ApiFixture {
     /** Protects whoever waits for a drain: it can be seen, held, and called off. */
     @Test
     void jobsArePausedResumedAndCancelled() {
-        Schemas.Job job =
-                job(send("POST", "/v1/jobs", "{\"kind\": \"DRAIN\", \"node\": 2}"), 201);
+        Schemas.Job job = job(send("POST", "/v1/jobs", "{\"kind\": \"DRAIN\", \"node\": 2}"), 201);
         String path = "/v1/jobs/" + job.id();
         assertThat(job.node()).isEqualTo(2);
         assertThat(get("/v1/nodes/2", Schemas.Node.class).adminState()).isEqualTo("DRAINING");
@@ -84,8 +83,7 @@ class ClusterApiTest extends ApiFixture {
         Schemas.Settings before = get("/v1/settings", Schemas.Settings.class);
         assertThat(before.awaySeconds()).isEqualTo(600);
         ApiResponse response = send("PATCH", "/v1/settings", "{\"awaySeconds\": 120}");
-        Schemas.Settings after =
-                Json.MAPPER.readValue(response.body(), Schemas.Settings.class);
+        Schemas.Settings after = Json.MAPPER.readValue(response.body(), Schemas.Settings.class);
         assertThat(after.awaySeconds()).isEqualTo(120);
         assertThat(after.movesPerNode()).isEqualTo(before.movesPerNode());
         assertThat(after.explicitAlua()).as("hosts move nothing by default").isFalse();
@@ -123,7 +121,8 @@ class ClusterApiTest extends ApiFixture {
     /** Protects against taking a restarted process for the member that it was. */
     @Test
     void aMemberOfAnOldIncarnationIsNotInSync() {
-        metadata.apply(new io.ashlar.metadata.cluster.ClusterCommand.RegisterNode(Fixtures.node(3, 999)));
+        metadata.apply(
+                new io.ashlar.metadata.cluster.ClusterCommand.RegisterNode(Fixtures.node(3, 999)));
         Schemas.Status status = get("/v1/status", Schemas.Status.class);
         assertThat(status.nodes()).allMatch(Schemas.Node::up);
         assertThat(status.placementGroups().healthy()).isZero();
@@ -241,8 +240,7 @@ class ClusterApiTest extends ApiFixture {
         assertThat(node.voter()).isTrue();
         failure(send("PUT", "/v1/nodes/2/settings", "{}"), 400);
         ApiResponse replaced = send("POST", "/v1/nodes/2/replace", "{\"by\": 3}");
-        assertThat(Json.MAPPER.readValue(replaced.body(), Schemas.Node.class).heir())
-                .isEqualTo(3);
+        assertThat(Json.MAPPER.readValue(replaced.body(), Schemas.Node.class).heir()).isEqualTo(3);
         failure(send("POST", "/v1/nodes/2/replace", "{}"), 400);
         failure(send("POST", "/v1/nodes/2/replace", "{\"by\": 9}"), 404);
         failure(send("PUT", "/v1/nodes/2/settings", "{\"weight\": -1}"), 400);
@@ -280,8 +278,7 @@ class ClusterApiTest extends ApiFixture {
         assertThat(capacity.filling().bytesPerDay()).isNull();
         assertThat(capacity.loss()).isNull();
         ApiResponse response = query("GET", "/v1/capacity", "lose=2", "");
-        Schemas.Loss loss =
-                Json.MAPPER.readValue(response.body(), Schemas.Capacity.class).loss();
+        Schemas.Loss loss = Json.MAPPER.readValue(response.body(), Schemas.Capacity.class).loss();
         assertThat(loss.unavailableGroups()).isZero();
         assertThat(loss.problems().getFirst()).contains("3 replicas, and 2 failure domains");
         failure(query("GET", "/v1/capacity", "lose=9", ""), 404);

@@ -41,8 +41,6 @@ class ContractTest {
         assertThat(result.getOpenAPI().getPaths()).hasSameSizeAs(DOCUMENT.path("paths"));
     }
 
-
-
     /** Protects callers: each route is in the document, and nothing else is. */
     @Test
     void theDocumentHasEveryRoute() {
@@ -148,8 +146,6 @@ class ContractTest {
         if (type == UUID.class) {
             return "uuid";
         }
-        return type == String.class 
-                ? "string"
-                : type.getSimpleName();
+        return type == String.class ? "string" : type.getSimpleName();
     }
 }

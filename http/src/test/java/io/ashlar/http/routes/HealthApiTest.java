@@ -52,7 +52,8 @@ class HealthApiTest extends ApiFixture {
     void aMuteExpires() {
         nodeTwoReports = "{\"inTouch\": false}";
         long past = System.currentTimeMillis() - 1;
-        metadata.apply(new HealthCommand.MuteHealth(new HealthMute("NODE_OUT_OF_TOUCH", "", past), 0));
+        metadata.apply(
+                new HealthCommand.MuteHealth(new HealthMute("NODE_OUT_OF_TOUCH", "", past), 0));
         assertThat(report().status()).isEqualTo("WARNING");
         assertThat(report().mutes()).isEmpty();
     }

@@ -118,7 +118,8 @@ class HealthCodesTest extends ApiFixture {
         long now = System.currentTimeMillis();
         down.add(2);
         metadata.apply(
-                new HealthCommand.MuteHealth(new HealthMute("NODE_DOWN", "node/2", now + 60_000), now));
+                new HealthCommand.MuteHealth(
+                        new HealthMute("NODE_DOWN", "node/2", now + 60_000), now));
         assertThat(find(report(), HealthCode.QUORUM_AT_RISK))
                 .singleElement()
                 .matches(condition -> condition.mutedUntil() != null);
@@ -211,7 +212,9 @@ class HealthCodesTest extends ApiFixture {
                 metadata.apply(new AccessCommand.SetNodeKey(new NodeId(4), "", "a".repeat(64)));
                 yield new Problem(
                         "node/4",
-                        () -> metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(4, 104))));
+                        () ->
+                                metadata.apply(
+                                        new ClusterCommand.RegisterNode(Fixtures.node(4, 104))));
             }
             case METADATA_SNAPSHOT_FAILED ->
                     local(
@@ -371,7 +374,8 @@ class HealthCodesTest extends ApiFixture {
         long millis = System.currentTimeMillis() - ago.toMillis();
         ScrubMark mark = new ScrubMark(1, millis, millis, 0, Optional.empty());
         metadata.apply(
-                new ClusterCommand.NoteScrubs(group.primary(), new TreeMap<>(Map.of(group.id(), mark))));
+                new ClusterCommand.NoteScrubs(
+                        group.primary(), new TreeMap<>(Map.of(group.id(), mark))));
     }
 
     private Problem device(String fields) {
@@ -435,7 +439,8 @@ class HealthCodesTest extends ApiFixture {
     private Problem blockDrain() {
         metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(4, 104)));
         metadata.apply(
-                new ClusterCommand.SetAdminState(new NodeId(3), NodeRecord.AdminState.DRAINING, stamp()));
+                new ClusterCommand.SetAdminState(
+                        new NodeId(3), NodeRecord.AdminState.DRAINING, stamp()));
         return stop(4, "node/3");
     }
 
@@ -446,9 +451,11 @@ class HealthCodesTest extends ApiFixture {
     private Problem exhaustControllerIds() {
         for (int id = 4; id <= 64; id++) {
             metadata.apply(
-                    new ClusterCommand.RegisterNode(Fixtures.node(id, 1).withNvme("127.0.0.1:" + id)));
+                    new ClusterCommand.RegisterNode(
+                            Fixtures.node(id, 1).withNvme("127.0.0.1:" + id)));
         }
-        return new Problem("node/64", () -> metadata.apply(new ClusterCommand.RemoveNode(new NodeId(63))));
+        return new Problem(
+                "node/64", () -> metadata.apply(new ClusterCommand.RemoveNode(new NodeId(63))));
     }
 
     private void scheduleVolume(int everySeconds) {
@@ -465,7 +472,8 @@ class HealthCodesTest extends ApiFixture {
         long done = metadata.state().schedules().get("often").doneMillis();
         metadata.apply(new SnapshotCommand.NoteSchedule("often", done - 180_000));
         return new Problem(
-                "schedule/often", () -> metadata.apply(new SnapshotCommand.NoteSchedule("often", done)));
+                "schedule/often",
+                () -> metadata.apply(new SnapshotCommand.NoteSchedule("often", done)));
     }
 
     /** An hourly policy of that age. A successful backup resolves its problem. */

@@ -45,8 +45,7 @@ class HostsApiTest extends ApiFixture {
                     .contains("iqn.x:h")
                     .doesNotContain("nobody");
         }
-        assertThat(new Schemas.HostChap("tell-nobody-1", null).toString())
-                .doesNotContain("nobody");
+        assertThat(new Schemas.HostChap("tell-nobody-1", null).toString()).doesNotContain("nobody");
         assertThat(failure(send("PUT", path + "/chap", "{\"secret\": \"short\"}"), 400).message())
                 .contains("12 to 128")
                 .doesNotContain("short");
@@ -136,7 +135,8 @@ class HostsApiTest extends ApiFixture {
                                 512,
                                 0,
                                 new ProcessId(new NodeId(1), 101),
-                                -1).encrypted(VolumeKey.create(first)));
+                                -1)
+                        .encrypted(VolumeKey.create(first)));
         assertThat(get("/v1/volumes/old", Schemas.Volume.class).encrypted()).isTrue();
         assertThat(create("{\"name\": \"plain\", \"size\": \"1GiB\"}").encrypted()).isNull();
         down.add(3);

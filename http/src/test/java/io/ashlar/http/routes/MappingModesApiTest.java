@@ -294,7 +294,8 @@ class MappingModesApiTest extends ApiFixture {
     @Test
     void theStatusNamesTheNvmeSubsystem() {
         assertThat(ok("GET", "/v1/status", "").hasNonNull("subsystemNqn")).isFalse();
-        metadata.apply(new ClusterCommand.RegisterNode(Fixtures.node(4, 104).withNvme("127.0.0.4:4420")));
+        metadata.apply(
+                new ClusterCommand.RegisterNode(Fixtures.node(4, 104).withNvme("127.0.0.4:4420")));
         assertThat(ok("GET", "/v1/status", "").path("subsystemNqn").asString())
                 .isEqualTo("nqn.2026-11.io.ashlar:" + Fixtures.CLUSTER);
     }

@@ -59,7 +59,8 @@ class ProjectsApiTest extends ProjectFixture {
         snapshot(token, "db", "large");
         VolumeRecord db = fixture.metadata.state().volumeNamed("acme:db").orElseThrow();
         fixture.metadata.apply(
-                new VolumeCommand.ShrinkVolume(db.id(), db.accessEpoch(), db.bytes(), 1 << 20, "", 0));
+                new VolumeCommand.ShrinkVolume(
+                        db.id(), db.accessEpoch(), db.bytes(), 1 << 20, "", 0));
         snapshot(token, "db", "small");
         volume(token, "old");
         ok(token, "DELETE", "/v1/volumes/old", "");

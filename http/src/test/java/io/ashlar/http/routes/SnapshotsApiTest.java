@@ -143,8 +143,7 @@ class SnapshotsApiTest extends ApiFixture {
         failure(put(path + "/data", Map.of("stream", two), new byte[0]), 409);
         assertThat(imported).hasSize(1);
         put(path + "/position", Map.of("stream", one, "position", "12288"), new byte[0]);
-        assertThat(get("/v1/volumes/copy", Schemas.Volume.class).imported())
-                .isEqualTo(12_288);
+        assertThat(get("/v1/volumes/copy", Schemas.Volume.class).imported()).isEqualTo(12_288);
         String finish = "{\"stream\": \"%s\", \"snapshot\": \"%s\", \"id\": \"%s\"}";
         assertThat(send("POST", path + "/finish", finish.formatted(one, "mon", two)).status())
                 .isEqualTo(200);
@@ -191,8 +190,7 @@ class SnapshotsApiTest extends ApiFixture {
     void keysOfStreamsAreOpenedAndNotKept() {
         ApiResponse made = send("POST", "/v1/stream-keys", "", "one");
         assertThat(made.status()).isEqualTo(201);
-        Schemas.StreamKey key =
-                Json.MAPPER.readValue(made.body(), Schemas.StreamKey.class);
+        Schemas.StreamKey key = Json.MAPPER.readValue(made.body(), Schemas.StreamKey.class);
         assertThat(key.toString()).doesNotContain(key.secret());
         String request = "{\"key\": \"%s\", \"sealed\": \"%s\"}";
         ApiResponse opened =
@@ -201,8 +199,7 @@ class SnapshotsApiTest extends ApiFixture {
                         "/v1/stream-keys/open",
                         request.formatted(key.key(), key.sealed()),
                         "two");
-        assertThat(Json.MAPPER.readValue(opened.body(), Schemas.StreamKey.class))
-                .isEqualTo(key);
+        assertThat(Json.MAPPER.readValue(opened.body(), Schemas.StreamKey.class)).isEqualTo(key);
         assertThat(metadata.state().administration().requests()).isEmpty();
         assertThat(metadata.state().toString()).doesNotContain(key.secret());
 

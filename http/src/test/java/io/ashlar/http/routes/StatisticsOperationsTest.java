@@ -30,8 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Rates are differences of what owners have counted, by each one's own clock. */
 class StatisticsOperationsTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final Schemas.IoCounts NOTHING =
-            new Schemas.IoCounts(0, 0, List.of());
+    private static final Schemas.IoCounts NOTHING = new Schemas.IoCounts(0, 0, List.of());
 
     private final FakeMetadata metadata = Fixtures.founded();
     private final Map<NodeId, Schemas.OwnerCounts> counts = new TreeMap<>();
@@ -87,8 +86,7 @@ class StatisticsOperationsTest {
     private void owner(int node, String incarnation, long nanos, long reads, int queue) {
         long bucket = LatencyBuckets.of(2_000_000);
         Schemas.IoCounts io =
-                new Schemas.IoCounts(
-                        4096 * reads, 2_000_000 * reads, List.of(bucket, reads));
+                new Schemas.IoCounts(4096 * reads, 2_000_000 * reads, List.of(bucket, reads));
         counts.put(
                 new NodeId(node),
                 new Schemas.OwnerCounts(

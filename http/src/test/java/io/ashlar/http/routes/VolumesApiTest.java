@@ -166,8 +166,7 @@ class VolumesApiTest extends ApiFixture {
     void fenceProofTellsEachStep() {
         create("{\"name\":\"proven\",\"size\":\"1GiB\"}");
         MOVES.counters.refused(new VolumeId(1), VolumeCounters.Refusal.TICKET);
-        Schemas.FenceProof proof =
-                get("/v1/volumes/proven/fence-proof", Schemas.FenceProof.class);
+        Schemas.FenceProof proof = get("/v1/volumes/proven/fence-proof", Schemas.FenceProof.class);
         assertThat(proof.nodes()).containsExactly(1);
         assertThat(proof.refused()).isPositive();
         Schemas.OwnerChange change = proof.ownerChanges().getFirst();
@@ -210,8 +209,7 @@ class VolumesApiTest extends ApiFixture {
                 send("PATCH", "/v1/volumes/db", "{\"size\": \"4MiB\", \"discardData\": true}"),
                 400);
         isChanged = true;
-        Schemas.Failure data =
-                failure(send("PATCH", "/v1/volumes/db", small.formatted("")), 409);
+        Schemas.Failure data = failure(send("PATCH", "/v1/volumes/db", small.formatted("")), 409);
         assertThat(data.code()).isEqualTo("holds_data");
         assertThat(data.message()).contains("at byte " + ((4 << 20) + 3 * 4096));
         assertThat(get("/v1/volumes/db", Schemas.Volume.class).bytes()).isEqualTo(1 << 30);
@@ -287,16 +285,14 @@ class VolumesApiTest extends ApiFixture {
         assertThat(send("DELETE", "/v1/volumes/db", "").status()).isEqualTo(204);
         assertThat(get("/v1/volumes", Schemas.Volume[].class)).isEmpty();
         assertThat(get("/v1/pools/default", Schemas.Pool.class).volumes()).isZero();
-        Schemas.TrashedVolume trashed =
-                get("/v1/trash", Schemas.TrashedVolume[].class)[0];
+        Schemas.TrashedVolume trashed = get("/v1/trash", Schemas.TrashedVolume[].class)[0];
         assertThat(trashed.name()).isEqualTo("db");
         Instant until = Instant.parse(trashed.deleted()).plus(Duration.ofDays(7));
         assertThat(Instant.parse(trashed.until())).isBetween(until, until.plusSeconds(60));
         create("{\"name\": \"db\", \"size\": \"1GiB\"}");
         failure(send("POST", "/v1/trash/db/restore", "{}"), 409);
         ApiResponse back = send("POST", "/v1/trash/db/restore", "{\"name\": \"db2\"}");
-        Schemas.Volume restored =
-                Json.MAPPER.readValue(back.body(), Schemas.Volume.class);
+        Schemas.Volume restored = Json.MAPPER.readValue(back.body(), Schemas.Volume.class);
         assertThat(restored.identity()).isEqualTo(made.identity());
         assertThat(restored.anyHostLun()).isEqualTo(3);
 

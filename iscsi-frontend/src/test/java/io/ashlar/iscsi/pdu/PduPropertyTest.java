@@ -182,7 +182,8 @@ final class PduPropertyTest {
         out.writeBytes(data).writeZero(Bhs.padded(data.length) - data.length);
         if (digests && data.length > 0) {
             out.writeIntLE(
-                    io.ashlar.common.data.Crc32c.of(out.nioBuffer(dataStart, Bhs.padded(data.length))));
+                    io.ashlar.common.data.Crc32c.of(
+                            out.nioBuffer(dataStart, Bhs.padded(data.length))));
         }
     }
 

@@ -59,6 +59,6 @@ public sealed interface AccessCommand extends Command {
      * @param status of HTTP, 200 to 299
      * @param answer the response for retries; empty if it is too long to keep, or if there is none
      */
-    record ConcludeRequest(AdminRequest request, int status, String answer) implements AccessCommand, Request {}
-
+    record ConcludeRequest(AdminRequest request, int status, String answer)
+            implements AccessCommand, Request {}
 }

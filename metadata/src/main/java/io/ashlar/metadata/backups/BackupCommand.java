@@ -60,7 +60,8 @@ public sealed interface BackupCommand extends Command {
     /**
      * Changes a policy's status and takes snapshots, which become the layers of its running backup.
      */
-    record BeginBackup(SetBackupStatus change, SnapshotCommand.TakeSnapshots snapshots) implements BackupCommand, Version2 {
+    record BeginBackup(SetBackupStatus change, SnapshotCommand.TakeSnapshots snapshots)
+            implements BackupCommand, Version2 {
         @Override
         public int formatVersion() {
             return change.formatVersion();
@@ -71,10 +72,10 @@ public sealed interface BackupCommand extends Command {
      * Creates a volume that reads as its base, and starts the job that fills it. The result's value
      * is the volume's id.
      */
-    record CreateWithBase(Command creation, ExternalBase base, JobStamp stamp) implements BackupCommand, Version2 {
+    record CreateWithBase(Command creation, ExternalBase base, JobStamp stamp)
+            implements BackupCommand, Version2 {
         public CreateWithBase {
             Command.checkIsNoRequest(creation);
         }
     }
-
 }

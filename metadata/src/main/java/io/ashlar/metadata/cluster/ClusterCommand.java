@@ -55,17 +55,20 @@ public sealed interface ClusterCommand extends Command {
             implements ClusterCommand, Version2 {}
 
     /** Records scrub progress. Groups of which the node is no longer primary are ignored. */
-    record NoteScrubs(NodeId primary, SortedMap<PgId, ScrubMark> marks) implements ClusterCommand, Version2 {
+    record NoteScrubs(NodeId primary, SortedMap<PgId, ScrubMark> marks)
+            implements ClusterCommand, Version2 {
         public NoteScrubs {
             marks = Collections.unmodifiableSortedMap(new TreeMap<>(marks));
         }
     }
 
     /** Starts or ends the drain of one device. Its node moves the replicas to its other devices. */
-    record DrainDevice(NodeId node, DeviceId device, boolean isDraining) implements ClusterCommand, Version2 {}
+    record DrainDevice(NodeId node, DeviceId device, boolean isDraining)
+            implements ClusterCommand, Version2 {}
 
     /** Replaces a node's NVMe/RDMA portals. Rejected unless the process is the registered one. */
-    record SetRdmaPortals(ProcessId process, List<String> portals) implements ClusterCommand, Version2 {
+    record SetRdmaPortals(ProcessId process, List<String> portals)
+            implements ClusterCommand, Version2 {
         public SetRdmaPortals {
             portals = List.copyOf(portals);
         }
@@ -204,7 +207,8 @@ public sealed interface ClusterCommand extends Command {
             record Lead() implements Change {}
 
             /**
-             * Like {@link Lead}, by a node that may have lost the last acknowledged writes ({@code CachedWrites}), because the nodes that may have them have been away too long. It
+             * Like {@link Lead}, by a node that may have lost the last acknowledged writes ({@code
+             * CachedWrites}), because the nodes that may have them have been away too long. It
              * becomes the only member.
              */
             record LeadAlone() implements Change {}
@@ -229,5 +233,4 @@ public sealed interface ClusterCommand extends Command {
 
     /** Ends a recovery, so that space is freed again. */
     record FinishRecovery() implements ClusterCommand {}
-
 }

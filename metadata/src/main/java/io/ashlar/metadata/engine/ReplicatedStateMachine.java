@@ -28,8 +28,8 @@ public interface ReplicatedStateMachine {
     /**
      * Serializes the whole state.
      *
-     * @throws io.ashlar.common.data.WireFormatException if {@link #load} would not restore it. This does
-     *     not halt the node: the engine keeps its log, and tries again later
+     * @throws io.ashlar.common.data.WireFormatException if {@link #load} would not restore it. This
+     *     does not halt the node: the engine keeps its log, and tries again later
      */
     byte[] save();
 

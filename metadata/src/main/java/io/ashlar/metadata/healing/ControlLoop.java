@@ -91,7 +91,8 @@ public final class ControlLoop {
     public static VolumeMover byForce(MetadataClient metadata, Shard shard) {
         return (volume, to, done) ->
                 metadata.submit(
-                        new VolumeCommand.TakeOwnership(volume.id(), volume.accessEpoch(), to.process()),
+                        new VolumeCommand.TakeOwnership(
+                                volume.id(), volume.accessEpoch(), to.process()),
                         shard,
                         outcome -> done.accept(problem(outcome)));
     }

@@ -192,7 +192,8 @@ final class JobController {
                     default -> null;
                 };
         if (judgement != null && judgement.state == State.CANCELLED) {
-            commands.add(new JobCommand.ChangeJob(job.id(), JobCommand.ChangeJob.Wish.CANCEL, stamp));
+            commands.add(
+                    new JobCommand.ChangeJob(job.id(), JobCommand.ChangeJob.Wish.CANCEL, stamp));
         }
     }
 

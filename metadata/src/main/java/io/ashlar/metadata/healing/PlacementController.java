@@ -110,7 +110,8 @@ public final class PlacementController {
         for (Pool pool : state.pools().values()) {
             Optional<Command> change = changes.next(pool);
             change.ifPresent(commands::add);
-            if (!(change.orElse(null) instanceof ClusterCommand.SplitPool)) { // smaller groups move less
+            if (!(change.orElse(null)
+                    instanceof ClusterCommand.SplitPool)) { // smaller groups move less
                 plans.retarget(state, pool, situation.leaving(), situation.silent(), links)
                         .forEach(moves::take);
             }

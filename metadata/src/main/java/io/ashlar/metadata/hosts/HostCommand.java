@@ -118,5 +118,4 @@ public sealed interface HostCommand extends Command {
             Command.checkIsNoRequest(change);
         }
     }
-
 }

@@ -94,5 +94,7 @@ public record JobBoard(
         return new JobBoard(Math.max(nextId, job.id() + 1), jobs, scrubs);
     }
 
-public boolean hasOpen(Predicate<JobKind> kind) { return open().map(JobRecord::kind).anyMatch(kind); }
+    public boolean hasOpen(Predicate<JobKind> kind) {
+        return open().map(JobRecord::kind).anyMatch(kind);
+    }
 }

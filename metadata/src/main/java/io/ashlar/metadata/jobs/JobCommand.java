@@ -67,5 +67,4 @@ public sealed interface JobCommand extends Command {
 
     /** Changes the cluster's settings, if they are still as expected. */
     record ChangeSettings(ClusterSettings expected, ClusterSettings wanted) implements JobCommand {}
-
 }

@@ -38,14 +38,20 @@ import java.util.Optional;
  * what to do.
  */
 public final class ControlStateMachine {
-    private static final Step.Machine MACHINE = new Step.Machine() {
- @Override public Result apply(Step step, Command command) { return ControlStateMachine.apply(step, command); }
+    private static final Step.Machine MACHINE =
+            new Step.Machine() {
+                @Override
+                public Result apply(Step step, Command command) {
+                    return ControlStateMachine.apply(step, command);
+                }
 
- @Override public Result constrain(Step step, Command command, Result result) { return Constraints.enforce(step, command, result); } };
+                @Override
+                public Result constrain(Step step, Command command, Result result) {
+                    return Constraints.enforce(step, command, result);
+                }
+            };
 
-private ControlStateMachine() {}
-
-
+    private ControlStateMachine() {}
 
     /**
      * Applies one command.
@@ -55,8 +61,6 @@ private ControlStateMachine() {}
     public static Result apply(ControlState state, long index, Command command) {
         return apply(new Step(state, index, true, MACHINE), command);
     }
-
-
 
     private static Result apply(Step step, Command command) {
         ControlState state = step.state();
@@ -76,24 +80,24 @@ private ControlStateMachine() {}
 
     private static Result dispatch(Step step, Command command) {
         return switch (command) {
-case ClusterCommand c -> ClusterRules.apply(step, c);
-case JobCommand c -> JobRules.apply(step, c);
-case VolumeCommand c -> VolumeRules.apply(step, c);
-case SnapshotCommand c -> SnapshotRules.apply(step, c);
-case HostCommand c -> HostRules.apply(step, c);
-case ProjectCommand c -> ProjectRules.apply(step, c);
-case BackupCommand c -> BackupRules.apply(step, c);
-case MirrorCommand c -> MirrorRules.apply(step, c);
-case AccessCommand c -> AccessRules.apply(step, c);
-case HealthCommand c -> HealthMuteRules.apply(step, c);
-default -> throw new IllegalArgumentException("no rules for " + command.getClass());
-};
+            case ClusterCommand c -> ClusterRules.apply(step, c);
+            case JobCommand c -> JobRules.apply(step, c);
+            case VolumeCommand c -> VolumeRules.apply(step, c);
+            case SnapshotCommand c -> SnapshotRules.apply(step, c);
+            case HostCommand c -> HostRules.apply(step, c);
+            case ProjectCommand c -> ProjectRules.apply(step, c);
+            case BackupCommand c -> BackupRules.apply(step, c);
+            case MirrorCommand c -> MirrorRules.apply(step, c);
+            case AccessCommand c -> AccessRules.apply(step, c);
+            case HealthCommand c -> HealthMuteRules.apply(step, c);
+            default -> throw new IllegalArgumentException("no rules for " + command.getClass());
+        };
     }
 
     /**
-     * Before format version 3 the state machine does not check the bounds of {@link Shares}, so the API does, on
-     * its own view. Concurrent requests can exceed a bound slightly, but stay far below what an
-     * older build decodes.
+     * Before format version 3 the state machine does not check the bounds of {@link Shares}, so the
+     * API does, on its own view. Concurrent requests can exceed a bound slightly, but stay far
+     * below what an older build decodes.
      */
     public static Optional<Outcome.Rejected> refusalBeforeFinalize(
             ControlState state, Command command) {
@@ -109,6 +113,4 @@ default -> throw new IllegalArgumentException("no rules for " + command.getClass
                         : Shares.refusal(step, command, after);
         return Optional.ofNullable(refusal).map(result -> (Outcome.Rejected) result.outcome());
     }
-
-
 }

@@ -1,4 +1,7 @@
-/** The state machine, which passes each command to its feature's rules. Pure, and independent of Raft. */
+/**
+ * The state machine, which passes each command to its feature's rules. Pure, and independent of
+ * Raft.
+ */
 @NullMarked
 package io.ashlar.metadata.machine;
 

@@ -157,10 +157,6 @@ public record Mirror(
         return unconfirmed;
     }
 
-
-
-
-
     /** Where the contents are known to differ from what the source had; empty if they are not. */
     public String mismatch() {
         return verification.mismatch().isEmpty()

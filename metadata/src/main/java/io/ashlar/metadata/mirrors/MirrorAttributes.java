@@ -14,8 +14,6 @@ public record MirrorAttributes(String name, SortedMap<String, String> labels, Qo
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
-
-
     /** A free name, in the same project, for a volume that cannot have or keep {@code name}. */
     public static String substitute(String name, Predicate<String> isTaken) {
         int excess = Projects.localName(name).length() + "-copy99999".length() - Limits.NAME_MAX;

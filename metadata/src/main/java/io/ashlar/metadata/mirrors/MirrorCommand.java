@@ -13,7 +13,8 @@ public sealed interface MirrorCommand extends Command {
      *
      * @param expected its present record; empty if it must be new
      */
-    record SetMirrorPeer(MirrorPeer peer, Optional<MirrorPeer> expected) implements MirrorCommand, Version2 {}
+    record SetMirrorPeer(MirrorPeer peer, Optional<MirrorPeer> expected)
+            implements MirrorCommand, Version2 {}
 
     /** Revokes a peer's token. Its mirrors stay, and fail until it is paired again. */
     record DeleteMirrorPeer(String name) implements MirrorCommand, Version2 {}
@@ -53,5 +54,4 @@ public sealed interface MirrorCommand extends Command {
             return change.formatVersion();
         }
     }
-
 }

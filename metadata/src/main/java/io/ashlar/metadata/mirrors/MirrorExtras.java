@@ -66,13 +66,9 @@ public record MirrorExtras(
         displaced = Collections.unmodifiableSortedMap(new TreeMap<>(displaced));
     }
 
-
-
     public boolean isShared(VolumeId volume, long layer) {
         return sharedSnapshots.getOrDefault(volume, Collections.emptySortedSet()).contains(layer);
     }
-
-
 
     /** A mutable copy. */
     public static final class Draft {

@@ -40,6 +40,4 @@ public record MirrorPoint(
         left.remove(volume);
         return new MirrorPoint(id, millis, left, isAbandoned);
     }
-
-
 }

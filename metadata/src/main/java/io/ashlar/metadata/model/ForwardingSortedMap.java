@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /** The read-only {@link SortedMap} interface of a persistent map, for classes that wrap one. */
-public abstract class ForwardingSortedMap<K, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
+public abstract class ForwardingSortedMap<K, V> extends AbstractMap<K, V>
+        implements SortedMap<K, V> {
     protected abstract TreePMap<K, V> entries();
 
     @Override

@@ -15,7 +15,7 @@ import org.pcollections.TreePSet;
 public final class Index<T extends Comparable<? super T>, K extends Comparable<? super K>> {
     private final TreePMap<T, TreePSet<K>> keys;
 
-        public Index() {
+    public Index() {
         this(TreePMap.empty());
     }
 

@@ -14,7 +14,8 @@ import org.pcollections.TreePMap;
  * An immutable sorted map whose values refer to volumes, with an index from each volume to the keys
  * that refer to it. The first query builds the index, and updates maintain it from then on.
  */
-public final class MapByVolume<K extends Comparable<? super K>, V> extends ForwardingSortedMap<K, V> {
+public final class MapByVolume<K extends Comparable<? super K>, V>
+        extends ForwardingSortedMap<K, V> {
     private final TreePMap<K, V> entries;
     private final Function<V, Set<VolumeId>> volumes;
     private final @Nullable Candidates<K> candidates;

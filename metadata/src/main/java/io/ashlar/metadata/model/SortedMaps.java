@@ -96,6 +96,4 @@ public final class SortedMaps {
         map.forEach((key, value) -> changed.put(change.apply(key), value));
         return changed;
     }
-
-
 }

@@ -15,7 +15,8 @@ public sealed interface ProjectCommand extends Command {
     }
 
     /** Creates a project. One that exists must have the same quotas. */
-    record CreateProject(String project, ProjectAmounts quotas) implements ProjectCommand, Version2 {}
+    record CreateProject(String project, ProjectAmounts quotas)
+            implements ProjectCommand, Version2 {}
 
     /** Replaces a project's quotas. They may be below its usage, which then cannot grow. */
     record SetQuotas(String project, ProjectAmounts quotas) implements ProjectCommand, Version2 {}
@@ -24,6 +25,6 @@ public sealed interface ProjectCommand extends Command {
     record DeleteProject(String project) implements ProjectCommand, Version2 {}
 
     /** Puts a host into a project, or takes it out. */
-    record AssignHost(String project, String host, boolean isMember) implements ProjectCommand, Version2 {}
-
+    record AssignHost(String project, String host, boolean isMember)
+            implements ProjectCommand, Version2 {}
 }

@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Exports and surveys as bytes. Decoding throws {@link io.ashlar.common.data.WireFormatException}. */
+/**
+ * Exports and surveys as bytes. Decoding throws {@link io.ashlar.common.data.WireFormatException}.
+ */
 public final class RecoveryFiles {
     private RecoveryFiles() {}
 

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Brings a saved state and the surveyed replicas to the same number of groups. A state export may be
- * older than a split, and so may the replicas of a node that was down.
+ * Brings a saved state and the surveyed replicas to the same number of groups. A state export may
+ * be older than a split, and so may the replicas of a node that was down.
  */
 public final class StoredSplits {
     /** The first format version with splits. */

@@ -44,8 +44,7 @@ public final class ControlReplica {
         for (Envelope envelope : envelopes) {
             Outcome outcome = sessions.repeatOf(envelope, index);
             if (outcome == null) {
-                Result result =
-                        ControlStateMachine.apply(state, index, envelope.command());
+                Result result = ControlStateMachine.apply(state, index, envelope.command());
                 state = result.state();
                 outcome = result.outcome();
                 sessions.record(envelope, outcome);

@@ -8,15 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Rejections that the rules of several features give. */
 public final class Refusals {
-private Refusals() {}
+    private Refusals() {}
 
     public static Result noVolume(Step step, VolumeId volume) {
         return step.rejected(
                 Reason.NOT_FOUND,
                 "there is no " + volume + "; it was deleted, or the id is mistyped");
     }
-
-
 
     public static Result staleEpoch(Step step, VolumeRecord volume, long expected) {
         return step.rejected(
@@ -70,5 +68,4 @@ private Refusals() {}
         return step.rejected(
                 Reason.NOT_FOUND, "there is no pool " + pool + "; list the pools to find its id");
     }
-
 }

@@ -33,8 +33,7 @@ public final class StateChange {
         remappedHosts = SortedMaps.changedKeys(before.mappings(), after.mappings());
         remapped = new TreeSet<>(volumes);
         for (String host : remappedHosts) {
-            addRemapped(
-                    before.ownMappings(host), after.ownMappings(host), Mapping::volume);
+            addRemapped(before.ownMappings(host), after.ownMappings(host), Mapping::volume);
         }
         for (String group : SortedMaps.changedKeys(before.hostGroups(), after.hostGroups())) {
             addRemapped(ofGroup(before, group), ofGroup(after, group), volume -> volume);

@@ -22,11 +22,14 @@ public record Step(ControlState state, long index, boolean checksQuotas, Machine
     private static final int MESSAGE_MAX = 400;
 
     /** A step at the same index that checks quotas. */
-    public Step on(ControlState other) { return new Step(other, index, true, machine); }
+    public Step on(ControlState other) {
+        return new Step(other, index, true, machine);
+    }
 
     /** Applies a command as if it had been submitted alone. */
-    public Result apply(Command command) { return machine.apply(on(state), command); }
-
+    public Result apply(Command command) {
+        return machine.apply(on(state), command);
+    }
 
     public Step withoutQuotas() {
         return new Step(state, index, false, machine);
@@ -36,8 +39,12 @@ public record Step(ControlState state, long index, boolean checksQuotas, Machine
         return state.versions().active() >= 3;
     }
 
-    /** Applies a part of this step's command. Format version 2 also checks quotas on the intermediate state. */
-    public Result nested(Command command) { return machine.apply(isVersion3() ? withoutQuotas() : this, command);
+    /**
+     * Applies a part of this step's command. Format version 2 also checks quotas on the
+     * intermediate state.
+     */
+    public Result nested(Command command) {
+        return machine.apply(isVersion3() ? withoutQuotas() : this, command);
     }
 
     public Result applied(ControlState next, long value) {

@@ -16,13 +16,15 @@ import java.util.UUID;
 /** The commands for snapshots, clones and schedules. */
 public sealed interface SnapshotCommand extends Command {
     /**
-     * Creates a clone and maps it to every host under the lowest free LUN, atomically. The
-     * result's value is its id.
+     * Creates a clone and maps it to every host under the lowest free LUN, atomically. The result's
+     * value is its id.
      *
      * @param volume a {@link CloneVolume} with LUN -1
      */
     record CreateForEveryHost(Command volume) implements SnapshotCommand {
-        public CreateForEveryHost { Check.argument(volume instanceof CloneVolume, "no clone is created for every host"); }
+        public CreateForEveryHost {
+            Check.argument(volume instanceof CloneVolume, "no clone is created for every host");
+        }
     }
 
     /**
@@ -111,11 +113,11 @@ public sealed interface SnapshotCommand extends Command {
      * @param creation a command of format version 1 that creates an empty volume, or {@link
      *     TakeSnapshots}
      */
-    record CreateLabeled(Command creation, SortedMap<String, String> labels) implements SnapshotCommand, Version2 {
+    record CreateLabeled(Command creation, SortedMap<String, String> labels)
+            implements SnapshotCommand, Version2 {
         public CreateLabeled {
             Check.argument(
-                     creation instanceof CreateForEveryHost
-                            || creation instanceof TakeSnapshots,
+                    creation instanceof CreateForEveryHost || creation instanceof TakeSnapshots,
                     "labels for a command that creates nothing");
         }
     }
@@ -152,10 +154,12 @@ public sealed interface SnapshotCommand extends Command {
             implements SnapshotCommand, Version2 {}
 
     /** Like {@link DeleteSnapshot}, even if it has clones; they keep the blocks that they read. */
-    record DeferSnapshotDeletion(VolumeId volume, long layer) implements SnapshotCommand, Version2 {}
+    record DeferSnapshotDeletion(VolumeId volume, long layer)
+            implements SnapshotCommand, Version2 {}
 
     /** Like {@link RollBack}, but discards the present contents. */
-    record Revert(VolumeId volume, long expectedAccessEpoch, long layer) implements SnapshotCommand, Version2 {}
+    record Revert(VolumeId volume, long expectedAccessEpoch, long layer)
+            implements SnapshotCommand, Version2 {}
 
     /** Makes a schedule of snapshots, or changes the one of that name. */
     record SetSchedule(SnapshotSchedule schedule) implements SnapshotCommand {}
@@ -176,6 +180,6 @@ public sealed interface SnapshotCommand extends Command {
      * @param mapping names the snapshot's volume, and must be read-only
      * @param owner of the view, if that has to be created
      */
-    record MapSnapshot(HostCommand.MapWithMode mapping, long layer, ProcessId owner) implements SnapshotCommand, Version2 {}
-
+    record MapSnapshot(HostCommand.MapWithMode mapping, long layer, ProcessId owner)
+            implements SnapshotCommand, Version2 {}
 }

@@ -98,7 +98,8 @@ public record ControlState(
         MappingBook mappingBook,
         Projects projects,
         BackupBook backups,
-        MirrorBook mirrors) implements VolumeLookup {
+        MirrorBook mirrors)
+        implements VolumeLookup {
     private static final UUID NO_CLUSTER = new UUID(0, 0);
     private static final ControlState INITIAL =
             new ControlState(
@@ -626,11 +627,16 @@ public record ControlState(
         }
     }
 
-/** A volume that is known to exist. */
-public VolumeRecord volume(VolumeId id) { return Objects.requireNonNull(volumes().get(id), "a volume"); }
+    /** A volume that is known to exist. */
+    public VolumeRecord volume(VolumeId id) {
+        return Objects.requireNonNull(volumes().get(id), "a volume");
+    }
 
-/** The mappings of a host, by exactly this name. */
-public SortedMap<Integer, Mapping> ownMappings(String host) { return mappings.getOrDefault(host, Collections.emptySortedMap()); }
+    /** The mappings of a host, by exactly this name. */
+    public SortedMap<Integer, Mapping> ownMappings(String host) {
+        return mappings.getOrDefault(host, Collections.emptySortedMap());
+    }
+
     /**
      * Whether an initiator port may access the volume: during an import only that import may, and
      * an ended import never may. Hosts may access a mirrored volume only on its source.
@@ -641,6 +647,4 @@ public SortedMap<Integer, Mapping> ownMappings(String host) { return mappings.ge
                 ? !ImportRecord.isImport(initiatorPort) && !mirrors().isStandby(volume)
                 : initiatorPort.equals(running.host());
     }
-
-
 }

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 
 /** What the rest of the control state says about a mirror. */
 public final class MirrorQueries {
-private MirrorQueries() {}
+    private MirrorQueries() {}
 
     /** A mirror's volumes that a backup policy of this cluster covers while it is the source. */
     public static SortedSet<VolumeId> backedUp(ControlState state, Mirror mirror) {
@@ -40,7 +40,9 @@ private MirrorQueries() {}
                 volume.name(), volume.traits().labels(), state.qos().of(volume.id()));
     }
 
-    /** Whether the cluster's format version has {@link MirrorExtras}, and the rules that use them. */
+    /**
+     * Whether the cluster's format version has {@link MirrorExtras}, and the rules that use them.
+     */
     public static boolean hasExtras(ControlState state) {
         return state.versions().active() >= 3;
     }
@@ -48,16 +50,18 @@ private MirrorQueries() {}
     /** The former copies that no operator has deleted, renamed or mapped yet. */
     public static SortedSet<VolumeId> unclaimedCopies(ControlState state, Mirror mirror) {
         SortedSet<VolumeId> unclaimed = new TreeSet<>();
-        mirror.extras().formerCopies().forEach((id, name) -> {
-            VolumeRecord volume = state.volumes().get(id);
-            if (volume != null
-                    && !volume.isTrashed()
-                    && volume.name().equals(name)
-                    && volume.anyHostLun() < 0
-                    && !state.mirrors().byVolume().containsKey(id)) {
-                unclaimed.add(id);
-            }
-        });
+        mirror.extras()
+                .formerCopies()
+                .forEach((id, name) -> {
+                    VolumeRecord volume = state.volumes().get(id);
+                    if (volume != null
+                            && !volume.isTrashed()
+                            && volume.name().equals(name)
+                            && volume.anyHostLun() < 0
+                            && !state.mirrors().byVolume().containsKey(id)) {
+                        unclaimed.add(id);
+                    }
+                });
         if (!unclaimed.isEmpty()) {
             state.mappings()
                     .values()
@@ -75,5 +79,4 @@ private MirrorQueries() {}
         return point.layers().entrySet().stream()
                 .anyMatch(each -> PoolMoves.needs(state, each.getKey(), each.getValue()));
     }
-
 }

@@ -71,8 +71,6 @@ public final class ProjectView {
         return new ProjectView(state, project).filtered();
     }
 
-
-
     /** The volume of a job that a project may see and start; empty for the cluster's own jobs. */
     public static Optional<VolumeId> volumeOf(JobKind kind) {
         return switch (kind) {
@@ -253,8 +251,6 @@ public final class ProjectView {
     private <V> SortedMap<String, V> byLocalName(SortedMap<String, V> map) {
         return SortedMaps.withKeys(retained(map, (name, _) -> isOwn(name)), Projects::localName);
     }
-
-
 
     private static <K, V> SortedMap<K, V> retained(SortedMap<K, V> map, BiPredicate<K, V> isKept) {
         SortedMap<K, V> kept = new TreeMap<>();

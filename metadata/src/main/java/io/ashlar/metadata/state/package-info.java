@@ -1,5 +1,6 @@
 /**
- * The control state: {@link io.ashlar.metadata.state.ControlState} at one index of the log, and queries across features. Immutable; only commands change it.
+ * The control state: {@link io.ashlar.metadata.state.ControlState} at one index of the log, and
+ * queries across features. Immutable; only commands change it.
  */
 @NullMarked
 package io.ashlar.metadata.state;

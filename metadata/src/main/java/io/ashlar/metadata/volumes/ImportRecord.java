@@ -29,6 +29,4 @@ public record ImportRecord(UUID stream, long base, boolean isChecked, long posit
     public static boolean isImport(String host) {
         return host.startsWith(PREFIX);
     }
-
-
 }

@@ -26,29 +26,90 @@ public sealed interface VolumeCommand extends Command {
      * @param isForEveryHost whether every host sees it under the lowest free LUN instead
      * @param key encrypts its data, and that of its clones; sealed with a cluster key
      */
-    record CreateVolume(String name, String pool, long bytes, int chunkBytes, int logicalBlockBytes, int base, ProcessId owner, int anyHostLun,
-            boolean isForEveryHost, Optional<Sealed> key, Durability durability, SortedMap<String, String> labels) implements VolumeCommand {
+    record CreateVolume(
+            String name,
+            String pool,
+            long bytes,
+            int chunkBytes,
+            int logicalBlockBytes,
+            int base,
+            ProcessId owner,
+            int anyHostLun,
+            boolean isForEveryHost,
+            Optional<Sealed> key,
+            Durability durability,
+            SortedMap<String, String> labels)
+            implements VolumeCommand {
         /** A volume without encryption and labels, of sync durability. */
-        public CreateVolume(String name, String pool, long bytes, int chunkBytes, int logicalBlockBytes, int base, ProcessId owner, int anyHostLun) {
-            this(name, pool, bytes, chunkBytes, logicalBlockBytes, base, owner, anyHostLun, false, Optional.empty(), Durability.SYNC, Collections.emptySortedMap());
+        public CreateVolume(
+                String name,
+                String pool,
+                long bytes,
+                int chunkBytes,
+                int logicalBlockBytes,
+                int base,
+                ProcessId owner,
+                int anyHostLun) {
+            this(
+                    name,
+                    pool,
+                    bytes,
+                    chunkBytes,
+                    logicalBlockBytes,
+                    base,
+                    owner,
+                    anyHostLun,
+                    false,
+                    Optional.empty(),
+                    Durability.SYNC,
+                    Collections.emptySortedMap());
         }
 
-        public CreateVolume named(String other) { return with(other, isForEveryHost, key, durability, labels); }
+        public CreateVolume named(String other) {
+            return with(other, isForEveryHost, key, durability, labels);
+        }
 
-        public CreateVolume forEveryHost(boolean isSo) { return with(name, isSo, key, durability, labels); }
+        public CreateVolume forEveryHost(boolean isSo) {
+            return with(name, isSo, key, durability, labels);
+        }
 
-        public CreateVolume encrypted(Sealed with) { return with(name, isForEveryHost, Optional.of(with), durability, labels); }
+        public CreateVolume encrypted(Sealed with) {
+            return with(name, isForEveryHost, Optional.of(with), durability, labels);
+        }
 
-        public CreateVolume with(Durability other) { return with(name, isForEveryHost, key, other, labels); }
+        public CreateVolume with(Durability other) {
+            return with(name, isForEveryHost, key, other, labels);
+        }
 
-        public CreateVolume labeled(SortedMap<String, String> others) { return with(name, isForEveryHost, key, durability, others); }
+        public CreateVolume labeled(SortedMap<String, String> others) {
+            return with(name, isForEveryHost, key, durability, others);
+        }
 
-        private CreateVolume with(String name, boolean isForEveryHost, Optional<Sealed> key, Durability durability, SortedMap<String, String> labels) {
-            return new CreateVolume(name, pool, bytes, chunkBytes, logicalBlockBytes, base, owner, anyHostLun, isForEveryHost, key, durability, labels);
+        private CreateVolume with(
+                String name,
+                boolean isForEveryHost,
+                Optional<Sealed> key,
+                Durability durability,
+                SortedMap<String, String> labels) {
+            return new CreateVolume(
+                    name,
+                    pool,
+                    bytes,
+                    chunkBytes,
+                    logicalBlockBytes,
+                    base,
+                    owner,
+                    anyHostLun,
+                    isForEveryHost,
+                    key,
+                    durability,
+                    labels);
         }
 
         @Override
-        public int formatVersion() { return labels.isEmpty() ? FormatVersion.BASELINE : 2; }
+        public int formatVersion() {
+            return labels.isEmpty() ? FormatVersion.BASELINE : 2;
+        }
     }
 
     /**
@@ -100,7 +161,8 @@ public sealed interface VolumeCommand extends Command {
      *
      * @param expectedName the present one
      */
-    record RenameVolume(VolumeId volume, String expectedName, String name) implements VolumeCommand {}
+    record RenameVolume(VolumeId volume, String expectedName, String name)
+            implements VolumeCommand {}
 
     /**
      * Deletes a volume permanently, even if it has snapshots or clones. They stay usable, and its
@@ -130,7 +192,8 @@ public sealed interface VolumeCommand extends Command {
      *
      * @param millis since 1970, by the proposer's wall clock; for display
      */
-    record TrashVolume(VolumeId volume, long expectedAccessEpoch, long millis) implements VolumeCommand {}
+    record TrashVolume(VolumeId volume, long expectedAccessEpoch, long millis)
+            implements VolumeCommand {}
 
     /**
      * Restores a volume from the trash under this name, with each former mapping whose LUN is free.
@@ -219,5 +282,4 @@ public sealed interface VolumeCommand extends Command {
      */
     record ChangeReservations(VolumeId volume, long expectedAccessEpoch, ReservationChange change)
             implements VolumeCommand {}
-
 }

@@ -266,8 +266,7 @@ public record VolumeRecord(
     /** A volume as its project sees it. */
     public VolumeRecord withLocalNames() {
         Optional<VolumeTraits.Trashed> trashed =
-                traits
-                        .trashed()
+                traits.trashed()
                         .map(each ->
                                 each.withMappings(
                                         each.hosts(),
@@ -275,6 +274,4 @@ public record VolumeRecord(
         VolumeRecord named = named(Projects.localName(name));
         return trashed.isEmpty() ? named : named.with(traits.with(trashed));
     }
-
-
 }

@@ -203,9 +203,7 @@ public final class VolumeTable extends ForwardingSortedMap<VolumeId, VolumeRecor
             }
             if (after != null && !present.isEmpty()) {
                 VolumeTable own = next.getOrDefault(present, empty());
-                next =
-                        SortedMaps.with(
-                                next, present, own.with(id, after.withLocalNames()));
+                next = SortedMaps.with(next, present, own.with(id, after.withLocalNames()));
             }
             return next;
         }

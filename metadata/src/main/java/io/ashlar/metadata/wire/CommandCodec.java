@@ -309,7 +309,8 @@ public final class CommandCodec {
                 Fields.writeNode(out, heir);
                 JobCodec.writeStamp(out, stamp);
             }
-            case ClusterCommand.RemoveNode(var node) -> Fields.writeNode(out.writeByte(REMOVE_NODE), node);
+            case ClusterCommand.RemoveNode(var node) ->
+                    Fields.writeNode(out.writeByte(REMOVE_NODE), node);
             case VolumeCommand.CreateVolume c -> writeCreateVolume(out, c);
             case SnapshotCommand.CreateForEveryHost(var volume) ->
                     write(out.writeByte(CREATE_FOR_EVERY_HOST), volume);
@@ -354,11 +355,17 @@ public final class CommandCodec {
             }
             case SnapshotCommand.DeleteSnapshot(var volume, long layer) ->
                     out.writeByte(DELETE_SNAPSHOT).writeLong(volume.value()).writeLong(layer);
-            case SnapshotCommand.TakeCopyPoint(var volume, long epoch, CopyPointKey.Clear(var key)) -> {
+            case SnapshotCommand.TakeCopyPoint(
+                            var volume,
+                            long epoch,
+                            CopyPointKey.Clear(var key)) -> {
                 out.writeByte(TAKE_COPY_POINT).writeLong(volume.value()).writeLong(epoch);
                 Fields.writeSecret(out, key);
             }
-            case SnapshotCommand.TakeCopyPoint(var volume, long epoch, CopyPointKey.Closed(var key)) -> {
+            case SnapshotCommand.TakeCopyPoint(
+                            var volume,
+                            long epoch,
+                            CopyPointKey.Closed(var key)) -> {
                 out.writeByte(TAKE_SEALED_COPY_POINT).writeLong(volume.value()).writeLong(epoch);
                 SealedCodec.write(out, key);
             }
@@ -367,7 +374,12 @@ public final class CommandCodec {
                             .writeLong(volume.value())
                             .writeLong(layer)
                             .writeBoolean(isOver);
-            case SnapshotCommand.RollBack(var volume, long epoch, long layer, var name, long millis) -> {
+            case SnapshotCommand.RollBack(
+                            var volume,
+                            long epoch,
+                            long layer,
+                            var name,
+                            long millis) -> {
                 out.writeByte(ROLL_BACK).writeLong(volume.value()).writeLong(epoch);
                 Fields.writeText(out.writeLong(layer), name);
                 out.writeLong(millis);
@@ -377,7 +389,12 @@ public final class CommandCodec {
                             .writeLong(volume.value())
                             .writeLong(epoch)
                             .writeLong(layer);
-            case SnapshotCommand.CloneVolume(var name, var source, long layer, var owner, int lun) -> {
+            case SnapshotCommand.CloneVolume(
+                            var name,
+                            var source,
+                            long layer,
+                            var owner,
+                            int lun) -> {
                 Fields.writeText(out.writeByte(CLONE_VOLUME), name);
                 out.writeLong(source.value()).writeLong(layer);
                 Fields.writeProcess(out, owner);
@@ -435,7 +452,8 @@ public final class CommandCodec {
                 out.writeByte(CHANGE_RESERVATIONS).writeLong(volume.value()).writeLong(epoch);
                 ReservationCodec.writeChange(out, change);
             }
-            case HostCommand.CreateHost(var host) -> Fields.writeText(out.writeByte(CREATE_HOST), host);
+            case HostCommand.CreateHost(var host) ->
+                    Fields.writeText(out.writeByte(CREATE_HOST), host);
             case HostCommand.SetChap(var host, var chap) -> {
                 Fields.writeText(out.writeByte(SET_CHAP), host);
                 Fields.writeChap(out, chap);
@@ -466,7 +484,8 @@ public final class CommandCodec {
                 expected.ifPresent(sealed -> SealedCodec.writeChap(out, sealed));
                 SealedCodec.writeChap(out, chap);
             }
-            case HostCommand.DeleteHost(var host) -> Fields.writeText(out.writeByte(DELETE_HOST), host);
+            case HostCommand.DeleteHost(var host) ->
+                    Fields.writeText(out.writeByte(DELETE_HOST), host);
             case HostCommand.MapVolume(var mapping) ->
                     Fields.writeMapping(out.writeByte(MAP_VOLUME), mapping);
             case HostCommand.UnmapVolume(var host, var volume) -> {
@@ -541,7 +560,7 @@ public final class CommandCodec {
                 out.writeShort(status);
                 AdministrationCodec.writeAnswer(out, answer);
             }
- default -> throw new IllegalArgumentException("no encoding for " + command.getClass());
+            default -> throw new IllegalArgumentException("no encoding for " + command.getClass());
         }
     }
 
@@ -571,8 +590,12 @@ public final class CommandCodec {
             ProtoCommandCodec.write(out.writeByte(PROTOBUF), c);
             return;
         }
-        if (c.isForEveryHost()) { out.writeByte(CREATE_FOR_EVERY_HOST); }
-        if (c.durability() == Durability.REPLICATED) { out.writeByte(CREATE_REPLICATED_VOLUME); }
+        if (c.isForEveryHost()) {
+            out.writeByte(CREATE_FOR_EVERY_HOST);
+        }
+        if (c.durability() == Durability.REPLICATED) {
+            out.writeByte(CREATE_REPLICATED_VOLUME);
+        }
         c.key().ifPresent(key -> SealedCodec.write(out.writeByte(CREATE_ENCRYPTED_VOLUME), key));
         Fields.writeText(out.writeByte(CREATE_VOLUME), c.name());
         Fields.writeText(out, c.pool());
@@ -605,9 +628,11 @@ public final class CommandCodec {
             case SET_ADMIN_STATE ->
                     new ClusterCommand.SetAdminState(
                             Fields.readNode(in), Fields.readAdminState(in), JobCodec.readStamp(in));
-            case START_JOB -> new JobCommand.StartJob(JobCodec.readKind(in), JobCodec.readStamp(in));
+            case START_JOB ->
+                    new JobCommand.StartJob(JobCodec.readKind(in), JobCodec.readStamp(in));
             case CHANGE_JOB ->
-                    new JobCommand.ChangeJob(Wire.readLong(in), readWish(in), JobCodec.readStamp(in));
+                    new JobCommand.ChangeJob(
+                            Wire.readLong(in), readWish(in), JobCodec.readStamp(in));
             case ADVANCE_JOB ->
                     new JobCommand.AdvanceJob(
                             Wire.readLong(in),
@@ -640,7 +665,8 @@ public final class CommandCodec {
             case CREATE_POOL -> readCreatePool(in, Compression.NONE);
             case CREATE_COMPRESSED_POOL -> readCreatePool(in, PoolCodec.readCompression(in));
             case COMPRESS_POOL ->
-                    new ClusterCommand.CompressPool(Wire.readInt(in), PoolCodec.readCompression(in));
+                    new ClusterCommand.CompressPool(
+                            Wire.readInt(in), PoolCodec.readCompression(in));
             case HARDEN_VOLUME ->
                     new VolumeCommand.HardenVolume(Fields.readVolume(in), Wire.readLong(in));
             case DELETE_POOL -> new ClusterCommand.DeletePool(Wire.readInt(in));
@@ -669,8 +695,10 @@ public final class CommandCodec {
             case RETURN_NODE -> new ClusterCommand.ReturnNode(Fields.readNodeRecord(in));
             case REGISTER_NODE_WITH_NVME -> new ClusterCommand.RegisterNode(NvmeCodec.readNode(in));
             case RETURN_NODE_WITH_NVME -> new ClusterCommand.ReturnNode(NvmeCodec.readNode(in));
-            case REGISTER_NODE_WITH_PORTALS -> new ClusterCommand.RegisterNode(PortalCodec.readNode(in));
-            case RETURN_NODE_WITH_PORTALS -> new ClusterCommand.ReturnNode(PortalCodec.readNode(in));
+            case REGISTER_NODE_WITH_PORTALS ->
+                    new ClusterCommand.RegisterNode(PortalCodec.readNode(in));
+            case RETURN_NODE_WITH_PORTALS ->
+                    new ClusterCommand.ReturnNode(PortalCodec.readNode(in));
             case REMOVE_NODE -> new ClusterCommand.RemoveNode(Fields.readNode(in));
             case CREATE_VOLUME -> readCreateVolume(in);
             case CREATE_ENCRYPTED_VOLUME -> {
@@ -689,11 +717,9 @@ public final class CommandCodec {
             }
             case CREATE_FOR_EVERY_HOST ->
                     switch (in.isReadable() ? in.getByte(in.readerIndex()) : 0) {
-                        case CREATE_VOLUME,
-                                CREATE_ENCRYPTED_VOLUME,
-                                CREATE_REPLICATED_VOLUME -> ((VolumeCommand.CreateVolume) read(in)).forEveryHost(true);
- case CLONE_VOLUME ->
-                                new SnapshotCommand.CreateForEveryHost(read(in));
+                        case CREATE_VOLUME, CREATE_ENCRYPTED_VOLUME, CREATE_REPLICATED_VOLUME ->
+                                ((VolumeCommand.CreateVolume) read(in)).forEveryHost(true);
+                        case CLONE_VOLUME -> new SnapshotCommand.CreateForEveryHost(read(in));
                         default ->
                                 throw new WireFormatException(
                                         "no volume is created for every host");
@@ -791,10 +817,12 @@ public final class CommandCodec {
             case CANCEL_IMPORT ->
                     new VolumeCommand.CancelImport(
                             Fields.readVolume(in), Wire.readLong(in), Wire.readUuid(in));
-            case LIMIT_POOL -> new ClusterCommand.LimitPool(Wire.readInt(in), QosCodec.readLimits(in));
+            case LIMIT_POOL ->
+                    new ClusterCommand.LimitPool(Wire.readInt(in), QosCodec.readLimits(in));
             case SET_SCHEDULE -> new SnapshotCommand.SetSchedule(ScheduleCodec.read(in));
             case DELETE_SCHEDULE -> new SnapshotCommand.DeleteSchedule(Fields.readText(in));
-            case NOTE_SCHEDULE -> new SnapshotCommand.NoteSchedule(Fields.readText(in), Wire.readLong(in));
+            case NOTE_SCHEDULE ->
+                    new SnapshotCommand.NoteSchedule(Fields.readText(in), Wire.readLong(in));
             case TAKE_OWNERSHIP ->
                     new VolumeCommand.TakeOwnership(
                             Fields.readVolume(in), Wire.readLong(in), Fields.readProcess(in));
@@ -808,7 +836,8 @@ public final class CommandCodec {
                             ReservationCodec.readChange(in));
             case CREATE_HOST -> new HostCommand.CreateHost(Fields.readText(in));
             case SET_CHAP -> new HostCommand.SetChap(Fields.readText(in), Fields.readChap(in));
-            case SEAL_CHAP -> new HostCommand.SealChap(Fields.readText(in), SealedCodec.readChap(in));
+            case SEAL_CHAP ->
+                    new HostCommand.SealChap(Fields.readText(in), SealedCodec.readChap(in));
             case RESEAL_CHAP ->
                     new HostCommand.ResealChap(
                             Fields.readText(in),
@@ -821,8 +850,10 @@ public final class CommandCodec {
                             Fields.readText(in),
                             SealedCodec.readNvmeKeys(in),
                             SealedCodec.readNvmeKeys(in));
-            case CLAIM_CONTROLLER_RANGE -> new ClusterCommand.ClaimControllerRange(Fields.readNode(in));
-            case MUTE_HEALTH -> new HealthCommand.MuteHealth(HealthMuteCodec.read(in), Wire.readLong(in));
+            case CLAIM_CONTROLLER_RANGE ->
+                    new ClusterCommand.ClaimControllerRange(Fields.readNode(in));
+            case MUTE_HEALTH ->
+                    new HealthCommand.MuteHealth(HealthMuteCodec.read(in), Wire.readLong(in));
             case SET_NQN ->
                     new HostCommand.SetNqn(
                             Fields.readText(in), Fields.readText(in), Wire.readBoolean(in));
@@ -840,7 +871,8 @@ public final class CommandCodec {
                     new HostCommand.MapVolumeToGroup(
                             Fields.readText(in), Fields.readVolume(in), Wire.readInt(in));
             case UNMAP_VOLUME_FROM_GROUP ->
-                    new HostCommand.UnmapVolumeFromGroup(Fields.readText(in), Fields.readVolume(in));
+                    new HostCommand.UnmapVolumeFromGroup(
+                            Fields.readText(in), Fields.readVolume(in));
             case RENAME_VOLUME ->
                     new VolumeCommand.RenameVolume(
                             Fields.readVolume(in), Fields.readText(in), Fields.readText(in));
@@ -854,13 +886,15 @@ public final class CommandCodec {
                             Fields.readVolume(in), Wire.readLong(in), Wire.readLong(in));
             case RESTORE_VOLUME ->
                     new VolumeCommand.RestoreVolume(Fields.readVolume(in), Fields.readText(in));
-            case PURGE_VOLUME -> new VolumeCommand.PurgeVolume(Fields.readVolume(in), Wire.readLong(in));
+            case PURGE_VOLUME ->
+                    new VolumeCommand.PurgeVolume(Fields.readVolume(in), Wire.readLong(in));
             case MAP_TO_EVERY_HOST ->
                     new HostCommand.MapToEveryHost(Fields.readVolume(in), Wire.readInt(in));
             case UNMAP_FROM_EVERY_HOST -> new HostCommand.UnmapFromEveryHost(Fields.readVolume(in));
             case AGE_TRASH -> new VolumeCommand.AgeTrash(TraitsCodec.readAged(in));
             case CREATE_TOKEN -> new AccessCommand.CreateToken(AccessCodec.readToken(in));
-            case RELEASE_VOLUMES -> new ClusterCommand.ReleaseVolumes(RecoveryCodec.readVolumes(in));
+            case RELEASE_VOLUMES ->
+                    new ClusterCommand.ReleaseVolumes(RecoveryCodec.readVolumes(in));
             case FINISH_RECOVERY -> new ClusterCommand.FinishRecovery();
             case REVOKE_TOKEN -> new AccessCommand.RevokeToken(Fields.readText(in));
             case SET_NODE_KEY ->

@@ -414,6 +414,4 @@ public final class ControlStateCodec {
                 VolumeTraits.NONE,
                 Optional.empty());
     }
-
-
 }

@@ -51,7 +51,8 @@ public final class EntryCodec {
     }
 
     /**
-     * @throws io.ashlar.common.data.WireFormatException for anything that {@link #write} did not write
+     * @throws io.ashlar.common.data.WireFormatException for anything that {@link #write} did not
+     *     write
      */
     public static List<Envelope> read(ByteBuf in) {
         return FRAME.read(

@@ -41,7 +41,8 @@ public final class IdentityCodec {
     }
 
     /**
-     * @throws io.ashlar.common.data.WireFormatException for anything that {@link #write} did not write
+     * @throws io.ashlar.common.data.WireFormatException for anything that {@link #write} did not
+     *     write
      */
     public static Identity read(ByteBuf in) {
         return FRAME.read(

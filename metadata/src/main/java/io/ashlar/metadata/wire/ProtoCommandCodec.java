@@ -41,8 +41,10 @@ public final class ProtoCommandCodec {
                             .setCreatorHash(creatorHash);
             case AccessCommand.RevokeTokenTree(var name, var spared) ->
                     message.getRevokeTokenTreeBuilder().setName(name).setSpared(spared);
-            case SnapshotCommand.MapSnapshot c -> message.setMapSnapshot(ProtoMappingCodec.toMessage(c));
-            case HostCommand.MapWithMode c -> message.setMapWithMode(ProtoMappingCodec.toMessage(c));
+            case SnapshotCommand.MapSnapshot c ->
+                    message.setMapSnapshot(ProtoMappingCodec.toMessage(c));
+            case HostCommand.MapWithMode c ->
+                    message.setMapWithMode(ProtoMappingCodec.toMessage(c));
             case HostCommand.FenceHost(var host, boolean isFenced) ->
                     message.getFenceHostBuilder().setHost(host).setIsFenced(isFenced);
             case HostCommand.KeepMappings(var change) ->
@@ -65,7 +67,8 @@ public final class ProtoCommandCodec {
                     message.getNoteConditionsBuilder()
                             .addAllPresent(ProtoEventCodec.toMessages(present))
                             .setMillis(millis);
-            case ClusterCommand.SetVoters(int count) -> message.getSetVotersBuilder().setCount(count);
+            case ClusterCommand.SetVoters(int count) ->
+                    message.getSetVotersBuilder().setCount(count);
             case ClusterCommand.SplitPool(int pool, int groups) ->
                     message.getSplitPoolBuilder().setPool(pool).setGroups(groups);
             case ClusterCommand.SetReplicas(int pool, int replicas, int inSyncMin) ->
@@ -75,10 +78,16 @@ public final class ProtoCommandCodec {
                             .setInSyncMin(inSyncMin);
             case ClusterCommand.RaiseInSyncMin(int pool) ->
                     message.getRaiseInSyncMinBuilder().setPool(pool);
-            case SnapshotCommand.CreateLabeled(var creation, var labels) -> message.setCreateLabeled(ProtoVolumeCodec.toMessage(creation, labels));
- case VolumeCommand.CreateVolume c -> message.setCreateLabeled(ProtoVolumeCodec.toMessage(c.labeled(Collections.emptySortedMap()), c.labels()));
-            case SnapshotCommand.CreateClone c -> message.setCreateClone(ProtoVolumeCodec.toMessage(c));
-            case SnapshotCommand.LabelSnapshot c -> message.setLabelSnapshot(ProtoVolumeCodec.toMessage(c));
+            case SnapshotCommand.CreateLabeled(var creation, var labels) ->
+                    message.setCreateLabeled(ProtoVolumeCodec.toMessage(creation, labels));
+            case VolumeCommand.CreateVolume c ->
+                    message.setCreateLabeled(
+                            ProtoVolumeCodec.toMessage(
+                                    c.labeled(Collections.emptySortedMap()), c.labels()));
+            case SnapshotCommand.CreateClone c ->
+                    message.setCreateClone(ProtoVolumeCodec.toMessage(c));
+            case SnapshotCommand.LabelSnapshot c ->
+                    message.setLabelSnapshot(ProtoVolumeCodec.toMessage(c));
             case VolumeCommand.JoinSpans c -> message.setJoinSpans(ProtoVolumeCodec.toMessage(c));
             case VolumeCommand.DeferVolumeDeletion(var volume, long epoch, long millis) ->
                     message.getDeferVolumeDeletionBuilder()
@@ -94,7 +103,8 @@ public final class ProtoCommandCodec {
                             .setVolume(volume.value())
                             .setExpectedAccessEpoch(epoch)
                             .setLayer(layer);
-            case ClusterCommand.MoveReplica c -> message.setMoveReplica(ProtoDeviceCodec.toMessage(c));
+            case ClusterCommand.MoveReplica c ->
+                    message.setMoveReplica(ProtoDeviceCodec.toMessage(c));
             case ClusterCommand.NoteScrubs(var primary, var marks) ->
                     message.getNoteScrubsBuilder()
                             .setPrimary(primary.value())
@@ -119,11 +129,12 @@ public final class ProtoCommandCodec {
             case MirrorCommand.ChangeMirror c ->
                     message.setChangeMirror(ProtoMirrorCommandCodec.encode(c));
             case MirrorCommand.DeleteMirrorPeer(var name) -> message.setDeleteMirrorPeer(name);
-            case ClusterCommand.DrainDevice c -> message.setDrainDevice(ProtoDeviceCodec.toMessage(c));
+            case ClusterCommand.DrainDevice c ->
+                    message.setDrainDevice(ProtoDeviceCodec.toMessage(c));
             case ClusterCommand.SetRdmaPortals(var process, var portals) ->
                     message.setSetRdmaPortals(ProtoPortalCodec.toMessage(process, portals));
-        default -> throw new IllegalArgumentException("no encoding for " + command.getClass());
-}
+            default -> throw new IllegalArgumentException("no encoding for " + command.getClass());
+        }
         return message.build();
     }
 
@@ -212,7 +223,8 @@ public final class ProtoCommandCodec {
             case SET_MIRROR_PEER -> ProtoMirrorCommandCodec.decode(message.getSetMirrorPeer());
             case CREATE_MIRROR -> ProtoMirrorCommandCodec.decode(message.getCreateMirror());
             case CHANGE_MIRROR -> ProtoMirrorCommandCodec.decode(message.getChangeMirror());
-            case DELETE_MIRROR_PEER -> new MirrorCommand.DeleteMirrorPeer(message.getDeleteMirrorPeer());
+            case DELETE_MIRROR_PEER ->
+                    new MirrorCommand.DeleteMirrorPeer(message.getDeleteMirrorPeer());
             case KIND_NOT_SET -> throw new WireFormatException("a command without a kind");
         };
     }

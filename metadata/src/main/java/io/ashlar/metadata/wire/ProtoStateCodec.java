@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The section of a snapshot with what {@link io.ashlar.metadata.wire.ControlStateCodec}'s
- * fixed layout cannot hold. That codec gives these fields their defaults, and {@link #read} fills
- * them in.
+ * The section of a snapshot with what {@link io.ashlar.metadata.wire.ControlStateCodec}'s fixed
+ * layout cannot hold. That codec gives these fields their defaults, and {@link #read} fills them
+ * in.
  */
 public final class ProtoStateCodec {
     private ProtoStateCodec() {}

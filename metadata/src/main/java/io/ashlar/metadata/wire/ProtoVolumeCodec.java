@@ -34,7 +34,8 @@ final class ProtoVolumeCodec {
         try {
             CommandCodec.write(creation, unlabeled);
             return Proto.CreateLabeled.newBuilder()
-                    .setCreation(ByteString.copyFrom(creation.nioBuffer())).addAllLabels(toMessages(labels))
+                    .setCreation(ByteString.copyFrom(creation.nioBuffer()))
+                    .addAllLabels(toMessages(labels))
                     .build();
         } finally {
             creation.release();
@@ -48,7 +49,9 @@ final class ProtoVolumeCodec {
             throw new WireFormatException(in.readableBytes() + " bytes after a nested command");
         }
         SortedMap<String, String> labels = labels(message.getLabelsList());
- return creation instanceof VolumeCommand.CreateVolume volume && volume.labels().isEmpty() ? volume.labeled(labels) : new SnapshotCommand.CreateLabeled(creation, labels);
+        return creation instanceof VolumeCommand.CreateVolume volume && volume.labels().isEmpty()
+                ? volume.labeled(labels)
+                : new SnapshotCommand.CreateLabeled(creation, labels);
     }
 
     static Proto.CreateClone toMessage(SnapshotCommand.CreateClone command) {
@@ -126,7 +129,8 @@ final class ProtoVolumeCodec {
                             each.getEndChunk(),
                             each.getEndBlock()));
         }
-        return new VolumeCommand.JoinSpans(volume, message.getPool(), message.getGroups(), vacancies);
+        return new VolumeCommand.JoinSpans(
+                volume, message.getPool(), message.getGroups(), vacancies);
     }
 
     static List<Proto.VolumeExtras> extras(ControlState state) {

@@ -57,7 +57,8 @@ class DeletedAncestorsTest {
                     cluster.state()
                             .placementGroups()
                             .keySet()
-                            .forEach(group -> cluster.applied(new JobCommand.FinishGroup(job, group)));
+                            .forEach(group ->
+                                    cluster.applied(new JobCommand.FinishGroup(job, group)));
                     JobRecord record = cluster.state().jobs().all().get(job);
                     cluster.applied(
                             new JobCommand.AdvanceJob(

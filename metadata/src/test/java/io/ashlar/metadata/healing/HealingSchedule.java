@@ -127,7 +127,8 @@ final class HealingSchedule {
         switch (random.nextInt(5)) {
             case 0, 1 -> begin(new JobKind.Drain(node));
             case 2 -> {
-                cluster.apply(new ClusterCommand.SetAdminState(node, AdminState.ACTIVE, Fixture.STAMP));
+                cluster.apply(
+                        new ClusterCommand.SetAdminState(node, AdminState.ACTIVE, Fixture.STAMP));
             }
             case 3 -> begin(new JobKind.Scrub(Optional.empty(), random.nextBoolean()));
             default -> {
@@ -139,7 +140,8 @@ final class HealingSchedule {
     }
 
     private boolean begin(JobKind kind) {
-        return cluster.apply(new JobCommand.StartJob(kind, Fixture.STAMP)) instanceof Outcome.Applied;
+        return cluster.apply(new JobCommand.StartJob(kind, Fixture.STAMP))
+                instanceof Outcome.Applied;
     }
 
     private void wish() {
@@ -266,7 +268,8 @@ final class HealingSchedule {
     private void move(ControlState state, VolumeId volume, NodeId to) {
         if (random.nextInt(4) == 0) {
             long accessEpoch = state.volumes().get(volume).accessEpoch();
-            cluster.applied(new VolumeCommand.TakeOwnership(volume, accessEpoch, new ProcessId(to, 1)));
+            cluster.applied(
+                    new VolumeCommand.TakeOwnership(volume, accessEpoch, new ProcessId(to, 1)));
         }
     }
 
@@ -291,7 +294,8 @@ final class HealingSchedule {
 
     private void judge(ControlState state, Command command) {
         switch (command) {
-            case JobCommand.StartJob(JobKind.Rebuild(var process), _) -> judgeRebuild(process.node());
+            case JobCommand.StartJob(JobKind.Rebuild(var process), _) ->
+                    judgeRebuild(process.node());
             case JobCommand.StartJob(JobKind.Rebalance(long layout), _) -> {
                 if (layoutsNotWanted.contains(layout)) {
                     throw new Violation("a cancelled rebalance begins again by itself");

@@ -38,7 +38,8 @@ class OrphanedJobsTest {
                 tenants.created(
                         Tenants.of(
                                 project,
-                                new SnapshotCommand.CloneVolume("c", source, layer, Tenants.OWNER, -1)));
+                                new SnapshotCommand.CloneVolume(
+                                        "c", source, layer, Tenants.OWNER, -1)));
         long job = tenants.cluster.applied(Tenants.of(project, flatten(clone)));
         tenants.cluster.applied(Tenants.of(project, job(job, PAUSE)));
         tenants.cluster.applied(Tenants.of(project, new VolumeCommand.DeleteVolume(clone, 1)));
@@ -101,7 +102,8 @@ class OrphanedJobsTest {
     void everyKindOfJobEndsWithItsVolume(String how) {
         var tenants = new Tenants(3);
         Fixture cluster = tenants.cluster;
-        cluster.applied(new ClusterCommand.CreatePool("q", 3, 2, List.of(cluster.group().placement())));
+        cluster.applied(
+                new ClusterCommand.CreatePool("q", 3, 2, List.of(cluster.group().placement())));
         VolumeId moved = tenants.created(acme(volume("moved", GIB)));
         VolumeId clone =
                 tenants.created(
@@ -111,7 +113,8 @@ class OrphanedJobsTest {
                         JobKind.MovePool.to(moved, 2, 0),
                         new JobKind.Flatten(clone, 2),
                         new JobKind.Scrub(Optional.of(clone), false))) {
-            cluster.applied(job(cluster.applied(new JobCommand.StartJob(kind, Fixture.STAMP)), PAUSE));
+            cluster.applied(
+                    job(cluster.applied(new JobCommand.StartJob(kind, Fixture.STAMP)), PAUSE));
         }
         for (VolumeId id : List.of(moved, clone)) {
             cluster.applied(

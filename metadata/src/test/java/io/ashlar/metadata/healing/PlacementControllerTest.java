@@ -64,7 +64,8 @@ class PlacementControllerTest {
         }
         records.forEach(node -> cluster.applied(new ClusterCommand.RegisterNode(node)));
         cluster.applied(
-                new ClusterCommand.CreatePool("p", replicas, 1, Planner.place(64, replicas, records)));
+                new ClusterCommand.CreatePool(
+                        "p", replicas, 1, Planner.place(64, replicas, records)));
         cluster.applied(new JobCommand.ChangeSettings(cluster.state().settings(), SETTINGS));
     }
 
@@ -94,7 +95,8 @@ class PlacementControllerTest {
                                         -1)));
         Secret key = Secret.of("k".repeat(CopyPointRecord.KEY_BYTES));
         long layer =
-                cluster.applied(new SnapshotCommand.TakeCopyPoint(volume, 1, new CopyPointKey.Clear(key)));
+                cluster.applied(
+                        new SnapshotCommand.TakeCopyPoint(volume, 1, new CopyPointKey.Clear(key)));
         long kept = CopyPointRecord.KEPT.toSeconds();
         step();
         steward.restart(); // another leader counts anew
@@ -303,7 +305,8 @@ class PlacementControllerTest {
     void aDrainedNodeEndsEmptyAndComesBackByUncordon() {
         found(4, 3);
         cluster.applied(
-                new ClusterCommand.SetAdminState(new NodeId(2), AdminState.DRAINING, Fixture.STAMP));
+                new ClusterCommand.SetAdminState(
+                        new NodeId(2), AdminState.DRAINING, Fixture.STAMP));
         settle();
         assertThat(count(false)).doesNotContainKey(new NodeId(2));
         assertThat(count(false).values()).containsOnly(64);
@@ -321,7 +324,8 @@ class PlacementControllerTest {
         nowNanos += 2 * SECOND;
         step(); // the rebuild begins as a job
         assertThat(step().retargets()).isNotEmpty();
-        cluster.applied(new JobCommand.ChangeJob(only().id(), JobCommand.ChangeJob.Wish.CANCEL, LOOP));
+        cluster.applied(
+                new JobCommand.ChangeJob(only().id(), JobCommand.ChangeJob.Wish.CANCEL, LOOP));
         steward.restart();
         assertThat(step().retargets()).isEmpty(); // another leader counts from its own start
     }
@@ -351,7 +355,8 @@ class PlacementControllerTest {
                             "v" + i, "p", 1 << 30, 4 << 20, 512, 0, Fixture.process(1, 1), -1));
         }
         cluster.applied(
-                new ClusterCommand.SetAdminState(new NodeId(1), AdminState.DRAINING, Fixture.STAMP));
+                new ClusterCommand.SetAdminState(
+                        new NodeId(1), AdminState.DRAINING, Fixture.STAMP));
         assertThat(step().volumes().values())
                 .containsExactly(new NodeId(2), new NodeId(3), new NodeId(2));
     }

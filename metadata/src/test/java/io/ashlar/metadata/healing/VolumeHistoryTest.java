@@ -118,10 +118,12 @@ class VolumeHistoryTest {
             cluster.applied(new VolumeCommand.DeferVolumeDeletion(source, 1, 5));
         }
         assertThat(due())
-                .containsExactly(new JobCommand.StartJob(new JobKind.Flatten(last, 2), Fixture.STAMP));
+                .containsExactly(
+                        new JobCommand.StartJob(new JobKind.Flatten(last, 2), Fixture.STAMP));
         long job = cluster.applied(due().getFirst());
         assertThat(due()).isEmpty();
-        cluster.applied(new JobCommand.ChangeJob(job, JobCommand.ChangeJob.Wish.CANCEL, Fixture.STAMP));
+        cluster.applied(
+                new JobCommand.ChangeJob(job, JobCommand.ChangeJob.Wish.CANCEL, Fixture.STAMP));
         assertThat(due()).isEmpty();
     }
 
@@ -156,7 +158,8 @@ class VolumeHistoryTest {
     }
 
     private static Command take(VolumeId id, String name) {
-        return new SnapshotCommand.TakeSnapshots(List.of(new SnapshotCommand.TakeSnapshots.Part(id, 1)), name, 0);
+        return new SnapshotCommand.TakeSnapshots(
+                List.of(new SnapshotCommand.TakeSnapshots.Part(id, 1)), name, 0);
     }
 
     private long snapshot(VolumeId id, String name) {

@@ -44,7 +44,8 @@ class VoteMovesTest {
 
     private void set(AdminState state, int... nodes) {
         for (int node : nodes) {
-            cluster.applied(new ClusterCommand.SetAdminState(new NodeId(node), state, Fixture.STAMP));
+            cluster.applied(
+                    new ClusterCommand.SetAdminState(new NodeId(node), state, Fixture.STAMP));
         }
     }
 
@@ -101,7 +102,8 @@ class VoteMovesTest {
     void theOnlyVoterOfTwoNodesPassesItsVoteOn() {
         found(2, 1);
         fillAllNodes();
-        cluster.applied(new ClusterCommand.ReplaceNode(new NodeId(1), new NodeId(2), Fixture.STAMP));
+        cluster.applied(
+                new ClusterCommand.ReplaceNode(new NodeId(1), new NodeId(2), Fixture.STAMP));
         settle();
         assertThat(history).containsExactly(List.of(1, 2), List.of(2));
     }
@@ -111,7 +113,8 @@ class VoteMovesTest {
         found(4, 3);
         fillAllNodes();
         set(AdminState.DRAINING, 2);
-        cluster.applied(new ClusterCommand.ReplaceNode(new NodeId(3), new NodeId(4), Fixture.STAMP));
+        cluster.applied(
+                new ClusterCommand.ReplaceNode(new NodeId(3), new NodeId(4), Fixture.STAMP));
         assertThat(settle()).containsExactly(1, 2, 4);
     }
 

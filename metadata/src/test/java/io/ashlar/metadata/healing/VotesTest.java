@@ -22,7 +22,8 @@ class VotesTest {
         Fixture cluster = new Fixture();
         cluster.applied(new ClusterCommand.InitializeCluster(Fixture.CLUSTER));
         for (int id = 1; id <= domains.length; id++) {
-            cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(id, 1, domains[id - 1], 1)));
+            cluster.applied(
+                    new ClusterCommand.RegisterNode(Fixture.node(id, 1, domains[id - 1], 1)));
         }
         return cluster.state();
     }
@@ -111,7 +112,8 @@ class VotesTest {
         for (int id = 1; id <= 5; id++) {
             cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(id, 1, "rack" + id, 1)));
         }
-        cluster.applied(new ClusterCommand.ReplaceNode(new NodeId(1), new NodeId(5), Fixture.STAMP));
+        cluster.applied(
+                new ClusterCommand.ReplaceNode(new NodeId(1), new NodeId(5), Fixture.STAMP));
         assertThat(next(cluster.state(), voters(1, 2, 3), nobody()))
                 .isEqualTo(new Votes.Step.HandOver(new NodeId(2)));
         assertThat(Votes.next(cluster.state(), voters(1, 2, 3), new NodeId(2), nobody()))
@@ -126,7 +128,8 @@ class VotesTest {
             cluster.applied(new ClusterCommand.RegisterNode(Fixture.node(id, 1, "rack" + id, 1)));
         }
         cluster.applied(
-                new ClusterCommand.SetAdminState(new NodeId(4), AdminState.CORDONED, Fixture.STAMP));
+                new ClusterCommand.SetAdminState(
+                        new NodeId(4), AdminState.CORDONED, Fixture.STAMP));
         Downtime.Absent away = absent(Fixture.nodes(3), Fixture.nodes(3));
         assertThat(next(cluster.state(), voters(1, 2, 3), away)).isEqualTo(new Votes.Step.Keep());
     }

@@ -69,7 +69,8 @@ class AccessRulesTest {
         cluster.applied(new AccessCommand.RevokeTokenTree("c", ""));
         cluster.rejected(Reason.STALE, issue("late", "c"));
         cluster.applied(
-                new AccessCommand.CreateToken(new ApiToken("c", Role.ADMIN, Secrets.hash("new"), 2, 0)));
+                new AccessCommand.CreateToken(
+                        new ApiToken("c", Role.ADMIN, Secrets.hash("new"), 2, 0)));
         cluster.rejected(Reason.STALE, issue("late", "c"));
     }
 }

@@ -61,7 +61,8 @@ class AdministrationRulesTest {
     @Test
     void whatWasRefusedIsNeitherToldNorRemembered() {
         Command delete = new HostCommand.DeleteHost("h");
-        cluster.rejected(Reason.NOT_FOUND, new AccessCommand.Administer(request("k", 0, 1), delete));
+        cluster.rejected(
+                Reason.NOT_FOUND, new AccessCommand.Administer(request("k", 0, 1), delete));
         assertThat(administration()).isEqualTo(Administration.EMPTY);
         cluster.applied(new HostCommand.CreateHost("h"));
         cluster.applied(new AccessCommand.Administer(request("k", 0, 1), delete));
@@ -70,30 +71,35 @@ class AdministrationRulesTest {
     /** Protects a request from being taken for another one that has its key by mistake. */
     @Test
     void aKeyIsForOneRequest() {
-        cluster.applied(new AccessCommand.Administer(request("k", 0, 1), new HostCommand.CreateHost("h")));
+        cluster.applied(
+                new AccessCommand.Administer(request("k", 0, 1), new HostCommand.CreateHost("h")));
         AdminRequest other =
                 new AdminRequest("k", 0, 6, new NodeId(1), 1, "192.0.2.7", "", "POST /y", "");
         assertThat(
                         cluster.rejected(
                                 Reason.EXISTS,
-                                new AccessCommand.Administer(other, new HostCommand.CreateHost("i"))))
+                                new AccessCommand.Administer(
+                                        other, new HostCommand.CreateHost("i"))))
                 .contains("another request");
         cluster.rejected(Reason.EXISTS, new AccessCommand.ConcludeRequest(other, 204, ""));
         cluster.rejected(
                 Reason.INVALID,
-                new AccessCommand.Administer(request("a key", 0, 1), new HostCommand.CreateHost("i")));
+                new AccessCommand.Administer(
+                        request("a key", 0, 1), new HostCommand.CreateHost("i")));
     }
 
     /** Protects repeats from two answers: the first one stands. */
     @Test
     void theFirstAnswerStands() {
-        cluster.applied(new AccessCommand.Administer(request("k", 0, 1), new HostCommand.CreateHost("h")));
+        cluster.applied(
+                new AccessCommand.Administer(request("k", 0, 1), new HostCommand.CreateHost("h")));
         cluster.applied(new AccessCommand.ConcludeRequest(request("k", 1, 1), 201, "first"));
         cluster.applied(new AccessCommand.ConcludeRequest(request("k", 1, 2), 200, "second"));
         DoneRequest done = administration().requests().get("k");
         assertThat(done.status()).isEqualTo(201);
         assertThat(done.answer()).isEqualTo("first");
-        cluster.rejected(Reason.INVALID, new AccessCommand.ConcludeRequest(request("l", 0, 1), 404, ""));
+        cluster.rejected(
+                Reason.INVALID, new AccessCommand.ConcludeRequest(request("l", 0, 1), 404, ""));
     }
 
     /** Protects the audit log from gaps: what no command did has its line, too. */

@@ -38,7 +38,8 @@ class BackupMembershipTest {
     private void setPolicy(BackupSelection selection, VolumeId... volumes) {
         if (cluster.state().backups().repositories().isEmpty()) {
             cluster.applied(
-                    new BackupCommand.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty()));
+                    new BackupCommand.SetBackupRepository(
+                            BackupSamples.REPOSITORY, Optional.empty()));
         }
         cluster.applied(command(selection, volumes));
     }

@@ -104,7 +104,8 @@ class BackupRulesTest {
 
         assertThat(cluster.state().backups().bases()).isEmpty();
         assertThat(policy().volumes()).isEmpty();
-        cluster.rejected(Outcome.Reason.IN_USE, new BackupCommand.DeleteBackupRepository("offsite"));
+        cluster.rejected(
+                Outcome.Reason.IN_USE, new BackupCommand.DeleteBackupRepository("offsite"));
     }
 
     @Test
@@ -114,10 +115,12 @@ class BackupRulesTest {
         long revision = policy().revision();
         cluster.rejected(
                 Outcome.Reason.STALE,
-                new BackupCommand.BeginBackup(BackupSamples.status(revision - 1), snapshot(volume)));
+                new BackupCommand.BeginBackup(
+                        BackupSamples.status(revision - 1), snapshot(volume)));
         assertThat(record(volume).layers().snapshots()).isEmpty();
 
-        cluster.applied(new BackupCommand.BeginBackup(BackupSamples.status(revision), snapshot(volume)));
+        cluster.applied(
+                new BackupCommand.BeginBackup(BackupSamples.status(revision), snapshot(volume)));
         assertThat(policy().status().running().orElseThrow().layers())
                 .isEqualTo(Map.of(volume, 1L));
         assertThat(record(volume).layers().snapshots().get(1L).labels())
@@ -126,7 +129,8 @@ class BackupRulesTest {
         BackupPolicy before = policy();
         cluster.rejected(
                 Outcome.Reason.EXISTS,
-                new BackupCommand.BeginBackup(BackupSamples.status(before.revision()), snapshot(volume)));
+                new BackupCommand.BeginBackup(
+                        BackupSamples.status(before.revision()), snapshot(volume)));
         assertThat(policy()).isEqualTo(before);
     }
 

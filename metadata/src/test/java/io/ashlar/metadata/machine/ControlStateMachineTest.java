@@ -68,16 +68,20 @@ class ControlStateMachineTest {
     @Test
     void restartDoesNotUndoACordon() {
         cluster.applied(
-                new ClusterCommand.SetAdminState(new NodeId(2), AdminState.CORDONED, Fixture.STAMP));
+                new ClusterCommand.SetAdminState(
+                        new NodeId(2), AdminState.CORDONED, Fixture.STAMP));
         cluster.applied(new ClusterCommand.RegisterNode(node(2, 21, "host2", 2)));
         assertThat(cluster.state().nodes().get(new NodeId(2)).adminState())
                 .isEqualTo(AdminState.CORDONED);
         Placement group = new Placement(new NodeId(1), nodes(1, 2));
-        assertThat(cluster.rejected(INVALID, new ClusterCommand.CreatePool("q", 2, 1, List.of(group))))
+        assertThat(
+                        cluster.rejected(
+                                INVALID, new ClusterCommand.CreatePool("q", 2, 1, List.of(group))))
                 .contains("node2 is cordoned");
         cluster.rejected(
                 NOT_FOUND,
-                new ClusterCommand.SetAdminState(new NodeId(9), AdminState.CORDONED, Fixture.STAMP));
+                new ClusterCommand.SetAdminState(
+                        new NodeId(9), AdminState.CORDONED, Fixture.STAMP));
     }
 
     @Test
@@ -98,7 +102,9 @@ class ControlStateMachineTest {
         cluster.applied(new ClusterCommand.ReturnNode(node(4, 41, "host4", 1)));
         assertThat(cluster.state().nodes().get(new NodeId(4)).incarnation()).isEqualTo(41);
         cluster.applied(new ClusterCommand.RemoveNode(new NodeId(4)));
-        assertThat(cluster.rejected(NOT_FOUND, new ClusterCommand.ReturnNode(node(4, 42, "host4", 1))))
+        assertThat(
+                        cluster.rejected(
+                                NOT_FOUND, new ClusterCommand.ReturnNode(node(4, 42, "host4", 1))))
                 .contains("node4 was removed", "empty its");
         assertThat(cluster.state().nodes()).doesNotContainKey(new NodeId(4));
         cluster.applied(new ClusterCommand.RegisterNode(node(4, 43, "host4", 1)));
@@ -110,7 +116,8 @@ class ControlStateMachineTest {
         NodeId one = new NodeId(1);
         NodeRecord before = cluster.state().nodes().get(one);
         assertThat(before.weight()).isEqualTo(2 * 1024);
-        cluster.applied(new ClusterCommand.SetNode(one, OptionalInt.of(7), Optional.of("other-rack")));
+        cluster.applied(
+                new ClusterCommand.SetNode(one, OptionalInt.of(7), Optional.of("other-rack")));
         cluster.applied(new ClusterCommand.RegisterNode(node(1, 11, "host1", 1)));
         assertThat(cluster.state().nodes().get(one).weight()).isEqualTo(7);
         assertThat(cluster.state().nodes().get(one).failureDomain()).isEqualTo("other-rack");
@@ -119,11 +126,13 @@ class ControlStateMachineTest {
         assertThat(cluster.state().nodes().get(one).failureDomain()).isEqualTo("other-rack");
         cluster.applied(new ClusterCommand.SetNode(one, OptionalInt.empty(), Optional.of("")));
         assertThat(cluster.state().nodes().get(one).failureDomain()).isEqualTo("host1");
-        cluster.rejected(INVALID, new ClusterCommand.SetNode(one, OptionalInt.of(-1), Optional.empty()));
+        cluster.rejected(
+                INVALID, new ClusterCommand.SetNode(one, OptionalInt.of(-1), Optional.empty()));
         cluster.rejected(
                 INVALID, new ClusterCommand.SetNode(one, OptionalInt.empty(), Optional.of("a b")));
         cluster.rejected(
-                NOT_FOUND, new ClusterCommand.SetNode(new NodeId(9), OptionalInt.of(1), Optional.empty()));
+                NOT_FOUND,
+                new ClusterCommand.SetNode(new NodeId(9), OptionalInt.of(1), Optional.empty()));
     }
 
     @Test
@@ -131,7 +140,8 @@ class ControlStateMachineTest {
         // Protects an operator from a replacement by nobody; an uncordon ends it altogether.
         NodeId one = new NodeId(1);
         cluster.rejected(INVALID, new ClusterCommand.ReplaceNode(one, one, Fixture.STAMP));
-        cluster.rejected(NOT_FOUND, new ClusterCommand.ReplaceNode(one, new NodeId(9), Fixture.STAMP));
+        cluster.rejected(
+                NOT_FOUND, new ClusterCommand.ReplaceNode(one, new NodeId(9), Fixture.STAMP));
         cluster.applied(new ClusterCommand.ReplaceNode(one, new NodeId(2), Fixture.STAMP));
         NodeRecord replaced = cluster.state().nodes().get(one);
         assertThat(replaced.adminState()).isEqualTo(AdminState.DRAINING);
@@ -139,8 +149,10 @@ class ControlStateMachineTest {
         cluster.applied(new ClusterCommand.SetAdminState(one, AdminState.ACTIVE, Fixture.STAMP));
         assertThat(cluster.state().nodes().get(one).settings().heir()).isEmpty();
         cluster.applied(
-                new ClusterCommand.SetAdminState(new NodeId(2), AdminState.CORDONED, Fixture.STAMP));
-        cluster.rejected(INVALID, new ClusterCommand.ReplaceNode(one, new NodeId(2), Fixture.STAMP));
+                new ClusterCommand.SetAdminState(
+                        new NodeId(2), AdminState.CORDONED, Fixture.STAMP));
+        cluster.rejected(
+                INVALID, new ClusterCommand.ReplaceNode(one, new NodeId(2), Fixture.STAMP));
     }
 
     @Test
@@ -157,7 +169,8 @@ class ControlStateMachineTest {
         cluster.rejected(EXISTS, new ClusterCommand.CreatePool("p", 3, 2, List.of(good)));
         cluster.rejected(INVALID, new ClusterCommand.CreatePool("", 3, 2, List.of(good)));
         cluster.rejected(INVALID, new ClusterCommand.CreatePool("q", 3, 2, List.of()));
-        cluster.rejected(INVALID, new ClusterCommand.CreatePool("q", 3, 2, List.of(good, good, good)));
+        cluster.rejected(
+                INVALID, new ClusterCommand.CreatePool("q", 3, 2, List.of(good, good, good)));
         cluster.rejected(INVALID, new ClusterCommand.CreatePool("q", 3, 4, List.of(good)));
         cluster.rejected(INVALID, new ClusterCommand.CreatePool("q", 6, 4, List.of(good)));
         cluster.rejected(INVALID, new ClusterCommand.CreatePool("q", 2, 1, List.of(good)));
@@ -168,7 +181,8 @@ class ControlStateMachineTest {
         cluster.applied(new ClusterCommand.RegisterNode(node(4, 40, "host3", 1)));
         Placement sameDomain = new Placement(new NodeId(3), nodes(3, 4));
         cluster.rejected(INVALID, new ClusterCommand.CreatePool("q", 2, 1, List.of(sameDomain)));
-        assertThat(cluster.applied(new ClusterCommand.CreatePool("q", 3, 2, List.of(good)))).isEqualTo(2);
+        assertThat(cluster.applied(new ClusterCommand.CreatePool("q", 3, 2, List.of(good))))
+                .isEqualTo(2);
         Pool before = cluster.state().pools().get(2);
         assertThat(before.compression()).isEqualTo(Compression.NONE);
         cluster.applied(new ClusterCommand.CompressPool(2, Compression.LZ4));
@@ -189,7 +203,8 @@ class ControlStateMachineTest {
         Command move = new JobCommand.StartJob(JobKind.MovePool.to(volume, 2, 0), Fixture.STAMP);
         long job = cluster.applied(move);
         cluster.rejected(IN_USE, new ClusterCommand.DeletePool(2));
-        cluster.applied(new JobCommand.ChangeJob(job, JobCommand.ChangeJob.Wish.CANCEL, Fixture.STAMP));
+        cluster.applied(
+                new JobCommand.ChangeJob(job, JobCommand.ChangeJob.Wish.CANCEL, Fixture.STAMP));
 
         Command scrub =
                 new JobCommand.StartJob(new JobKind.Scrub(Optional.empty(), true), Fixture.STAMP);
@@ -273,7 +288,8 @@ class ControlStateMachineTest {
         }
         cluster.rejected(
                 NOT_FOUND,
-                new VolumeCommand.CreateVolume("v", "nopool", 4096, 4 << 20, 512, 0, good.owner(), -1));
+                new VolumeCommand.CreateVolume(
+                        "v", "nopool", 4096, 4 << 20, 512, 0, good.owner(), -1));
         cluster.rejected(
                 STALE,
                 new VolumeCommand.CreateVolume("v", "p", 4096, 4 << 20, 512, 0, process(1, 9), -1));
@@ -292,7 +308,8 @@ class ControlStateMachineTest {
         assertThat(moved.ownerIndex()).isEqualTo(cluster.index());
         cluster.rejected(STALE, new VolumeCommand.TakeOwnership(volume, 1, process(3, 30)));
         cluster.rejected(STALE, new VolumeCommand.TakeOwnership(volume, 2, process(3, 31)));
-        cluster.rejected(NOT_FOUND, new VolumeCommand.TakeOwnership(new VolumeId(99), 1, process(3, 30)));
+        cluster.rejected(
+                NOT_FOUND, new VolumeCommand.TakeOwnership(new VolumeId(99), 1, process(3, 30)));
         cluster.rejected(STALE, new VolumeCommand.DeleteVolume(volume, 1));
         cluster.applied(new VolumeCommand.DeleteVolume(volume, 2));
         cluster.rejected(NOT_FOUND, new VolumeCommand.DeleteVolume(volume, 2));
@@ -308,7 +325,8 @@ class ControlStateMachineTest {
         cluster.rejected(INVALID, new VolumeCommand.GrowVolume(volume, bytes, bytes + 512));
         cluster.rejected(INVALID, new VolumeCommand.GrowVolume(volume, bytes, -4096));
         cluster.rejected(
-                INVALID, new VolumeCommand.GrowVolume(volume, bytes, Limits.VOLUME_BYTES_MAX + 4096));
+                INVALID,
+                new VolumeCommand.GrowVolume(volume, bytes, Limits.VOLUME_BYTES_MAX + 4096));
         cluster.rejected(STALE, new VolumeCommand.GrowVolume(volume, bytes - 4096, bytes + 4096));
         cluster.rejected(NOT_FOUND, new VolumeCommand.GrowVolume(new VolumeId(99), bytes, bytes));
         cluster.applied(new VolumeCommand.GrowVolume(volume, bytes, bytes + 4096));
@@ -331,7 +349,8 @@ class ControlStateMachineTest {
                         NodeRecord.AdminState.CORDONED,
                         Fixture.STAMP));
         cluster.rejected(STALE, new VolumeCommand.MoveOwnership(volume, 1, process(3, 30)));
-        cluster.rejected(NOT_FOUND, new VolumeCommand.MoveOwnership(new VolumeId(99), 1, process(2, 20)));
+        cluster.rejected(
+                NOT_FOUND, new VolumeCommand.MoveOwnership(new VolumeId(99), 1, process(2, 20)));
         cluster.applied(new VolumeCommand.MoveOwnership(volume, 1, process(2, 20)));
         VolumeRecord moved = cluster.state().volumes().get(volume);
         assertThat(moved.owner()).isEqualTo(process(2, 20));
@@ -352,19 +371,23 @@ class ControlStateMachineTest {
         cluster.rejected(NOT_FOUND, new HostCommand.MapVolume(new Mapping(HOST, a, -1)));
         cluster.applied(new HostCommand.CreateHost(HOST));
         cluster.applied(new HostCommand.CreateHost(HOST));
-        assertThat(cluster.applied(new HostCommand.MapVolume(new Mapping(HOST, a, -1)))).isEqualTo(1);
-        assertThat(cluster.applied(new HostCommand.MapVolume(new Mapping(HOST, a, 1)))).isEqualTo(1);
+        assertThat(cluster.applied(new HostCommand.MapVolume(new Mapping(HOST, a, -1))))
+                .isEqualTo(1);
+        assertThat(cluster.applied(new HostCommand.MapVolume(new Mapping(HOST, a, 1))))
+                .isEqualTo(1);
         cluster.rejected(EXISTS, new HostCommand.MapVolume(new Mapping(HOST, a, 2)));
         cluster.rejected(EXISTS, new HostCommand.MapVolume(new Mapping(HOST, b, 1)));
         cluster.rejected(EXISTS, new HostCommand.MapVolume(new Mapping(HOST, b, 0)));
         cluster.rejected(EXISTS, new HostCommand.MapVolume(new Mapping(HOST, everyone, 5)));
         cluster.rejected(INVALID, new HostCommand.MapVolume(new Mapping(HOST, b, 16384)));
-        cluster.rejected(NOT_FOUND, new HostCommand.MapVolume(new Mapping(HOST, new VolumeId(9), 3)));
+        cluster.rejected(
+                NOT_FOUND, new HostCommand.MapVolume(new Mapping(HOST, new VolumeId(9), 3)));
         // What every host is to see must be free at each of them.
         assertThat(cluster.rejected(EXISTS, cluster.volume("c", 1))).contains(HOST, "volume a");
         cluster.rejected(EXISTS, cluster.volume("c", 0));
         cluster.applied(cluster.volume("c", 2));
-        assertThat(cluster.applied(new HostCommand.MapVolume(new Mapping(HOST, b, -1)))).isEqualTo(3);
+        assertThat(cluster.applied(new HostCommand.MapVolume(new Mapping(HOST, b, -1))))
+                .isEqualTo(3);
     }
 
     @Test
@@ -454,7 +477,8 @@ class ControlStateMachineTest {
         cluster.rejected(NOT_FOUND, new HostCommand.SetNqn(HOST, nqn, true));
         cluster.applied(new HostCommand.CreateHost(HOST));
         cluster.applied(new HostCommand.CreateHost("other"));
-        cluster.rejected(INVALID, new HostCommand.SetNqn(HOST, "iqn.2014-08.org.example:one", true));
+        cluster.rejected(
+                INVALID, new HostCommand.SetNqn(HOST, "iqn.2014-08.org.example:one", true));
         cluster.applied(new HostCommand.SetNqn(HOST, nqn, true));
         cluster.applied(new HostCommand.SetNqn(HOST, nqn, true));
         assertThat(cluster.state().knownName(nqn)).isEqualTo(HOST);
@@ -487,7 +511,8 @@ class ControlStateMachineTest {
     @Test
     void messagesCarryNothingThatATerminalObeys() {
         String message =
-                cluster.rejected(NOT_FOUND, new HostCommand.DeleteHost("\u001b[2J" + "y".repeat(5000)));
+                cluster.rejected(
+                        NOT_FOUND, new HostCommand.DeleteHost("\u001b[2J" + "y".repeat(5000)));
         assertThat(message).matches("[\\x20-\\x7e]{1,400}");
     }
 

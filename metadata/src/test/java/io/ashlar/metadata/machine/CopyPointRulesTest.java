@@ -79,13 +79,16 @@ class CopyPointRulesTest {
     @Test
     void itIsOverWhenWhatItRestsOnIsGone() {
         cluster.applied(
-                new SnapshotCommand.TakeSnapshots(List.of(new SnapshotCommand.TakeSnapshots.Part(one, 1)), "s", 0));
+                new SnapshotCommand.TakeSnapshots(
+                        List.of(new SnapshotCommand.TakeSnapshots.Part(one, 1)), "s", 0));
         VolumeId clone =
                 new VolumeId(
                         cluster.applied(
-                                new SnapshotCommand.CloneVolume("clone", one, 1, process(1, 10), -1)));
+                                new SnapshotCommand.CloneVolume(
+                                        "clone", one, 1, process(1, 10), -1)));
         long layer =
-                cluster.applied(new SnapshotCommand.TakeCopyPoint(clone, 1, new CopyPointKey.Clear(KEY)));
+                cluster.applied(
+                        new SnapshotCommand.TakeCopyPoint(clone, 1, new CopyPointKey.Clear(KEY)));
         JobStamp stamp = new JobStamp(new NodeId(1), 0, false);
         long job = cluster.applied(new JobCommand.StartJob(new JobKind.Flatten(clone, 2), stamp));
         for (PgId pg : cluster.state().placementGroups().keySet()) {

@@ -62,9 +62,11 @@ class DeviceRulesTest {
         cluster.applied(new ClusterCommand.DrainDevice(NODE, device(2, 0), true));
         assertThat(
                         cluster.rejected(
-                                Reason.INVALID, new ClusterCommand.DrainDevice(NODE, device(2, 1), true)))
+                                Reason.INVALID,
+                                new ClusterCommand.DrainDevice(NODE, device(2, 1), true)))
                 .contains("drain the whole node");
-        cluster.rejected(Reason.NOT_FOUND, new ClusterCommand.DrainDevice(NODE, device(3, 0), true));
+        cluster.rejected(
+                Reason.NOT_FOUND, new ClusterCommand.DrainDevice(NODE, device(3, 0), true));
     }
 
     private NodeRecord node() {

@@ -121,7 +121,8 @@ public final class Fixture {
             fixture.applied(new ClusterCommand.RegisterNode(node(id, 10 * id, "host" + id, 2)));
         }
         Placement group = new Placement(new NodeId(1), nodes(1, 2, 3));
-        fixture.applied(new ClusterCommand.CreatePool("p", 3, 2, List.of(group, group, group, group)));
+        fixture.applied(
+                new ClusterCommand.CreatePool("p", 3, 2, List.of(group, group, group, group)));
         return fixture;
     }
 

@@ -53,19 +53,23 @@ class JobRulesTest {
         // Two words on one thing must never differ, or a cancelled drain would go on.
         long id = cluster.applied(new JobCommand.StartJob(new JobKind.Drain(NODE), STAMP));
         assertThat(adminState()).isEqualTo(AdminState.DRAINING);
-        assertThat(cluster.applied(new ClusterCommand.SetAdminState(NODE, AdminState.DRAINING, STAMP)))
+        assertThat(
+                        cluster.applied(
+                                new ClusterCommand.SetAdminState(NODE, AdminState.DRAINING, STAMP)))
                 .isEqualTo(id);
         cluster.applied(new JobCommand.ChangeJob(id, Wish.PAUSE, STAMP));
         assertThat(adminState()).isEqualTo(AdminState.DRAINING);
         cluster.applied(new JobCommand.ChangeJob(id, Wish.CANCEL, STAMP));
         assertThat(adminState()).isEqualTo(AdminState.ACTIVE);
         assertThat(job(id).state()).isEqualTo(State.CANCELLED);
-        long second = cluster.applied(new ClusterCommand.SetAdminState(NODE, AdminState.DRAINING, STAMP));
+        long second =
+                cluster.applied(new ClusterCommand.SetAdminState(NODE, AdminState.DRAINING, STAMP));
         assertThat(second).isEqualTo(id + 1);
         cluster.applied(new ClusterCommand.SetAdminState(NODE, AdminState.CORDONED, STAMP));
         assertThat(job(second).state()).isEqualTo(State.CANCELLED);
         assertThat(job(second).ended()).isEqualTo(STAMP);
-        cluster.rejected(NOT_FOUND, new JobCommand.StartJob(new JobKind.Drain(new NodeId(9)), STAMP));
+        cluster.rejected(
+                NOT_FOUND, new JobCommand.StartJob(new JobKind.Drain(new NodeId(9)), STAMP));
     }
 
     /** What a clone shares must not be deleted before it has a copy, and can be then. */
@@ -101,7 +105,8 @@ class JobRulesTest {
                         List.of(new SnapshotCommand.TakeSnapshots.Part(volume, 1)), "s", 0));
         cluster.applied(new SnapshotCommand.RollBack(volume, 1, 1, "kept", 0));
         long since = cluster.state().volumes().get(volume).layers().since();
-        long id = cluster.applied(new JobCommand.StartJob(new JobKind.Flatten(volume, since), STAMP));
+        long id =
+                cluster.applied(new JobCommand.StartJob(new JobKind.Flatten(volume, since), STAMP));
         cluster.applied(new SnapshotCommand.RollBack(volume, 1, 1, "again", 0));
         cluster.state()
                 .placementGroups()

@@ -75,7 +75,8 @@ final class PoolChangesTest {
     @Test
     void neitherPoolOfAMoveIsSplit() {
         var volume = new VolumeId(cluster.applied(cluster.volume("v", -1)));
-        cluster.applied(new ClusterCommand.CreatePool("q", 3, 2, List.of(cluster.group().placement())));
+        cluster.applied(
+                new ClusterCommand.CreatePool("q", 3, 2, List.of(cluster.group().placement())));
         cluster.applied(new JobCommand.StartJob(JobKind.MovePool.to(volume, 2, 0), STAMP));
         for (int pool : List.of(1, 2)) {
             assertThat(cluster.rejected(Reason.IN_USE, new ClusterCommand.SplitPool(pool, 8)))

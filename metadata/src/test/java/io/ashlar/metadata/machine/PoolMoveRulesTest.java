@@ -42,7 +42,8 @@ class PoolMoveRulesTest {
 
     private int createPool() {
         Placement group = new Placement(new NodeId(2), nodes(1, 2, 3));
-        return (int) cluster.applied(new ClusterCommand.CreatePool("q", 3, 2, List.of(group, group)));
+        return (int)
+                cluster.applied(new ClusterCommand.CreatePool("q", 3, 2, List.of(group, group)));
     }
 
     private VolumeRecord volume() {
@@ -54,7 +55,8 @@ class PoolMoveRulesTest {
     }
 
     private long freeze(long job, boolean isLast) {
-        return cluster.applied(new JobCommand.FreezeForMove(job, volume().accessEpoch(), KEY, isLast));
+        return cluster.applied(
+                new JobCommand.FreezeForMove(job, volume().accessEpoch(), KEY, isLast));
     }
 
     /** All groups of the new pool have copied a layer. */
@@ -66,7 +68,9 @@ class PoolMoveRulesTest {
     private void snapshot(String name) {
         cluster.applied(
                 new SnapshotCommand.TakeSnapshots(
-                        List.of(new SnapshotCommand.TakeSnapshots.Part(one, volume().accessEpoch())),
+                        List.of(
+                                new SnapshotCommand.TakeSnapshots.Part(
+                                        one, volume().accessEpoch())),
                         name,
                         0));
     }
@@ -187,7 +191,8 @@ class PoolMoveRulesTest {
     @Test
     void whatCannotBeIsRefused() {
         cluster.rejected(INVALID, new JobCommand.StartJob(JobKind.MovePool.to(one, 1, 0), STAMP));
-        cluster.rejected(INVALID, new JobCommand.StartJob(JobKind.MovePool.to(one, other, 2), STAMP));
+        cluster.rejected(
+                INVALID, new JobCommand.StartJob(JobKind.MovePool.to(one, other, 2), STAMP));
         cluster.rejected(NOT_FOUND, new JobCommand.FreezeForMove(7, 1, KEY, true));
         long job = start();
         cluster.rejected(STALE, new JobCommand.FreezeForMove(job, 2, KEY, true));

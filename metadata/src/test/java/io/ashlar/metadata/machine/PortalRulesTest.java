@@ -49,14 +49,17 @@ class PortalRulesTest {
         var process = Fixture.process(2, 20);
         cluster.applied(new ClusterCommand.SetRdmaPortals(process, ONE));
         cluster.rejected(
-                Outcome.Reason.INVALID, new ClusterCommand.SetRdmaPortals(process, List.of("two words")));
+                Outcome.Reason.INVALID,
+                new ClusterCommand.SetRdmaPortals(process, List.of("two words")));
         cluster.rejected(
                 Outcome.Reason.INVALID,
                 new ClusterCommand.SetRdmaPortals(
                         process, Collections.nCopies(Limits.PORTALS_MAX + 1, "192.0.2.1:4420")));
         cluster.rejected(
-                Outcome.Reason.NOT_FOUND, new ClusterCommand.SetRdmaPortals(Fixture.process(2, 19), ONE));
+                Outcome.Reason.NOT_FOUND,
+                new ClusterCommand.SetRdmaPortals(Fixture.process(2, 19), ONE));
         cluster.rejected(
-                Outcome.Reason.NOT_FOUND, new ClusterCommand.SetRdmaPortals(Fixture.process(99, 1), ONE));
+                Outcome.Reason.NOT_FOUND,
+                new ClusterCommand.SetRdmaPortals(Fixture.process(99, 1), ONE));
     }
 }

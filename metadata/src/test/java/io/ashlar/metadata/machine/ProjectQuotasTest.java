@@ -36,7 +36,8 @@ class ProjectQuotasTest {
 
     private void quotas(long bytes, long snapshots) {
         cluster.applied(
-                new ProjectCommand.SetQuotas("acme", new ProjectAmounts(bytes, ANY, snapshots, ANY)));
+                new ProjectCommand.SetQuotas(
+                        "acme", new ProjectAmounts(bytes, ANY, snapshots, ANY)));
     }
 
     private static Command shrink(VolumeId volume, long from, long to) {

@@ -265,13 +265,18 @@ class ReservationCommandsTest {
     void onlyTheOwnerOfThatAccessEpochChangesReservations() {
         Fixture cluster = Fixture.withPool();
         VolumeId volume = new VolumeId(cluster.applied(cluster.volume("v", -1)));
-        assertThat(cluster.applied(new VolumeCommand.ChangeReservations(volume, 1, register(A, 0, 1))))
+        assertThat(
+                        cluster.applied(
+                                new VolumeCommand.ChangeReservations(volume, 1, register(A, 0, 1))))
                 .isEqualTo(ReservationVerdict.DONE.code());
-        assertThat(cluster.applied(new VolumeCommand.ChangeReservations(volume, 1, register(A, 7, 9))))
+        assertThat(
+                        cluster.applied(
+                                new VolumeCommand.ChangeReservations(volume, 1, register(A, 7, 9))))
                 .isEqualTo(ReservationVerdict.CONFLICT.code());
         cluster.applied(new VolumeCommand.TakeOwnership(volume, 1, Fixture.process(2, 20)));
         cluster.rejected(
-                Outcome.Reason.STALE, new VolumeCommand.ChangeReservations(volume, 1, register(B, 0, 2)));
+                Outcome.Reason.STALE,
+                new VolumeCommand.ChangeReservations(volume, 1, register(B, 0, 2)));
         ReservationTable kept = cluster.state().volumes().get(volume).reservations();
         assertThat(kept.registrations()).containsOnlyKeys(A);
         cluster.applied(new VolumeCommand.DeleteVolume(volume, 2));

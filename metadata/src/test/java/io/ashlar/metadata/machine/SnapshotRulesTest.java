@@ -124,7 +124,8 @@ class SnapshotRulesTest {
         VolumeId clone =
                 new VolumeId(
                         cluster.applied(
-                                new SnapshotCommand.CloneVolume("clone", one, 1, process(1, 10), -1)));
+                                new SnapshotCommand.CloneVolume(
+                                        "clone", one, 1, process(1, 10), -1)));
         cluster.applied(new SnapshotCommand.FormatVolume(one, 1, 2));
         assertThat(layers(one).layers(one)).containsExactly(span(one, 3, 3));
         assertThat(layers(one).beneath(one)).isEmpty();
@@ -206,7 +207,8 @@ class SnapshotRulesTest {
         VolumeId clone =
                 new VolumeId(
                         cluster.applied(
-                                new SnapshotCommand.CloneVolume("clone", one, 1, process(1, 10), -1)));
+                                new SnapshotCommand.CloneVolume(
+                                        "clone", one, 1, process(1, 10), -1)));
         VolumeRecord record = cluster.state().volumes().get(clone);
         assertThat(record.layers().layers(clone))
                 .containsExactly(span(clone, 2, 2), span(one, 1, 1));
@@ -220,7 +222,8 @@ class SnapshotRulesTest {
         VolumeId second =
                 new VolumeId(
                         cluster.applied(
-                                new SnapshotCommand.CloneVolume("second", clone, 2, process(1, 10), -1)));
+                                new SnapshotCommand.CloneVolume(
+                                        "second", clone, 2, process(1, 10), -1)));
         assertThat(layers(second).below()).containsExactly(span(clone, 2, 2), span(one, 1, 1));
         cluster.rejected(IN_USE, new VolumeCommand.DeleteVolume(clone, 1));
         cluster.applied(new VolumeCommand.DeleteVolume(second, 1));
@@ -229,7 +232,8 @@ class SnapshotRulesTest {
         cluster.applied(new SnapshotCommand.DeleteSnapshot(one, 1));
         cluster.applied(new VolumeCommand.DeleteVolume(one, 1));
         cluster.applied(take("y", two));
-        cluster.rejected(EXISTS, new SnapshotCommand.CloneVolume("two", two, 1, process(1, 10), -1));
+        cluster.rejected(
+                EXISTS, new SnapshotCommand.CloneVolume("two", two, 1, process(1, 10), -1));
     }
 
     /** Protects the trash from volumes that nobody could ever purge. */
@@ -237,11 +241,13 @@ class SnapshotRulesTest {
     void whatIsInTheTrashIsNotClonedAndAClonesTrashIsNamed() {
         cluster.applied(take("a", one, two));
         cluster.applied(new VolumeCommand.TrashVolume(two, 1, 5));
-        cluster.rejected(STALE, new SnapshotCommand.CloneVolume("late", two, 1, process(1, 10), -1));
+        cluster.rejected(
+                STALE, new SnapshotCommand.CloneVolume("late", two, 1, process(1, 10), -1));
         VolumeId clone =
                 new VolumeId(
                         cluster.applied(
-                                new SnapshotCommand.CloneVolume("clone", one, 1, process(1, 10), -1)));
+                                new SnapshotCommand.CloneVolume(
+                                        "clone", one, 1, process(1, 10), -1)));
         cluster.rejected(IN_USE, new VolumeCommand.TrashVolume(one, 1, 5));
         cluster.applied(new VolumeCommand.TrashVolume(clone, 1, 5));
         assertThat(cluster.rejected(IN_USE, new SnapshotCommand.DeleteSnapshot(one, 1)))
@@ -286,8 +292,10 @@ class SnapshotRulesTest {
     @Test
     void whatIsNotNamedOfASnapshotStaysAsItIs() {
         cluster.applied(take("a", one));
-        cluster.applied(new SnapshotCommand.ChangeSnapshot(one, 1, Optional.empty(), Optional.of(true)));
-        cluster.applied(new SnapshotCommand.ChangeSnapshot(one, 1, Optional.of("b"), Optional.empty()));
+        cluster.applied(
+                new SnapshotCommand.ChangeSnapshot(one, 1, Optional.empty(), Optional.of(true)));
+        cluster.applied(
+                new SnapshotCommand.ChangeSnapshot(one, 1, Optional.of("b"), Optional.empty()));
         assertThat(layers(one).protectedSnapshots()).containsExactly("b");
     }
 
@@ -313,7 +321,8 @@ class SnapshotRulesTest {
         VolumeId clone =
                 new VolumeId(
                         cluster.applied(
-                                new SnapshotCommand.CloneVolume("clone", one, 1, process(1, 10), -1)));
+                                new SnapshotCommand.CloneVolume(
+                                        "clone", one, 1, process(1, 10), -1)));
         assertThat(cluster.rejected(IN_USE, new SnapshotCommand.DeleteSnapshot(one, 1)))
                 .contains("volume flatten clone");
         cluster.applied(take("x", clone));
@@ -323,7 +332,9 @@ class SnapshotRulesTest {
             cluster.applied(new JobCommand.FinishGroup(job, pg));
         }
         for (Command command :
-                List.of(new SnapshotCommand.DeleteSnapshot(one, 1), new VolumeCommand.TrashVolume(one, 1, 5))) {
+                List.of(
+                        new SnapshotCommand.DeleteSnapshot(one, 1),
+                        new VolumeCommand.TrashVolume(one, 1, 5))) {
             assertThat(cluster.rejected(IN_USE, command))
                     .contains("'ashlar snapshot delete clone@x'");
         }

@@ -97,7 +97,9 @@ public final class Tenants {
 
     public void finalizeUpgrade() {
         for (var node : state().nodes().values()) {
-            cluster.applied(new ClusterCommand.Announce(new ClusterCommand.RegisterNode(node), Build.CURRENT));
+            cluster.applied(
+                    new ClusterCommand.Announce(
+                            new ClusterCommand.RegisterNode(node), Build.CURRENT));
         }
         cluster.applied(new ClusterCommand.FinalizeUpgrade(3));
     }

@@ -44,7 +44,8 @@ class TrashRulesTest {
         cluster.rejected(Reason.STALE, new VolumeCommand.TrashVolume(volume, 1, 5));
         assertThat(
                         cluster.rejected(
-                                Reason.STALE, new HostCommand.MapVolume(new Mapping("h", volume, 1))))
+                                Reason.STALE,
+                                new HostCommand.MapVolume(new Mapping("h", volume, 1))))
                 .contains("restore it first");
         cluster.rejected(Reason.STALE, new HostCommand.MapVolumeToGroup("g", volume, 2));
     }
@@ -167,7 +168,8 @@ class TrashRulesTest {
         assertThat(record(volume).traits().labels()).isEqualTo(Map.of("tier", "tin"));
         for (var bad : List.of(Map.of("a b", "x"), Map.of("a", "x y"), Map.of("", ""))) {
             cluster.rejected(
-                    Reason.INVALID, new VolumeCommand.LabelVolume(volume, new TreeMap<>(bad), none));
+                    Reason.INVALID,
+                    new VolumeCommand.LabelVolume(volume, new TreeMap<>(bad), none));
         }
         TreeMap<String, String> many = new TreeMap<>();
         for (int i = 0; i <= Limits.LABELS_PER_VOLUME_MAX; i++) {

@@ -30,7 +30,8 @@ class UpgradeRulesTest {
 
     private Command start(int node, Build build) {
         return new ClusterCommand.Announce(
-                new ClusterCommand.RegisterNode(Fixture.node(node, ++incarnation, "rack" + node, 1)),
+                new ClusterCommand.RegisterNode(
+                        Fixture.node(node, ++incarnation, "rack" + node, 1)),
                 build);
     }
 
@@ -100,7 +101,8 @@ class UpgradeRulesTest {
         int newer = FormatVersion.NEWEST.number() + 1;
         ControlReplica replica = new ControlReplica();
         replica.apply(1, entry(1, start(1, new Build("newer", 1, newer))));
-        assertThatThrownBy(() -> replica.apply(2, entry(2, new ClusterCommand.FinalizeUpgrade(newer))))
+        assertThatThrownBy(
+                        () -> replica.apply(2, entry(2, new ClusterCommand.FinalizeUpgrade(newer))))
                 .isInstanceOf(WireFormatException.class)
                 .hasMessageContaining("no downgrade after");
         assertThatThrownBy(replica::save).hasMessageContaining("unknown format version");

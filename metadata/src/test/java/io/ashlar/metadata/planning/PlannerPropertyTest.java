@@ -193,7 +193,8 @@ class PlannerPropertyTest {
             }
             nodes.forEach(node -> cluster.applied(new ClusterCommand.RegisterNode(node)));
             int pgCount = 16 << random.nextInt(5);
-            cluster.applied(new ClusterCommand.CreatePool("p", 3, 2, Planner.place(pgCount, 3, nodes)));
+            cluster.applied(
+                    new ClusterCommand.CreatePool("p", 3, 2, Planner.place(pgCount, 3, nodes)));
             TreeSet<NodeId> leaving = new TreeSet<>();
             change(cluster, random, nodes.size(), domains, leaving);
             ControlState state = cluster.state();
@@ -298,7 +299,8 @@ class PlannerPropertyTest {
         for (Command command :
                 List.of(
                         new ClusterCommand.RegisterNode(Fixture.node(5, 1, "new", 1)),
-                        new ClusterCommand.ReplaceNode(new NodeId(2), new NodeId(5), Fixture.STAMP))) {
+                        new ClusterCommand.ReplaceNode(
+                                new NodeId(2), new NodeId(5), Fixture.STAMP))) {
             var result = ControlStateMachine.apply(state, 100, command);
             assertThat(result.outcome()).isInstanceOf(Outcome.Applied.class);
             state = result.state();
@@ -360,7 +362,9 @@ class PlannerPropertyTest {
         ControlState state = stateWith(nodes(3, 3), 64);
         ControlState more =
                 ControlStateMachine.apply(
-                                state, 100, new ClusterCommand.RegisterNode(Fixture.node(4, 1, "new4", 1)))
+                                state,
+                                100,
+                                new ClusterCommand.RegisterNode(Fixture.node(4, 1, "new4", 1)))
                         .state();
         var changes = Planner.retarget(more, more.pools().get(1), Set.of(), Set.of(), Links.INTACT);
         List<Placement> after = new ArrayList<>();

@@ -206,7 +206,9 @@ class RecoveryPlanTest {
         cluster.applied(SnapshotCommand.TakeSnapshots.at(new TreeMap<>(Map.of(db, 1L)), "s", 0));
         var owner = cluster.state().volumes().get(db).owner();
         VolumeId clone =
-                new VolumeId(cluster.applied(new SnapshotCommand.CloneVolume("clone", db, 1, owner, -1)));
+                new VolumeId(
+                        cluster.applied(
+                                new SnapshotCommand.CloneVolume("clone", db, 1, owner, -1)));
         cluster.applied(SnapshotCommand.TakeSnapshots.at(new TreeMap<>(Map.of(clone, 1L)), "s", 0));
         VolumeRecord saved = cluster.state().volumes().get(clone);
         PgId elsewhere = new PgId(1, saved.base() ^ 1);
@@ -369,14 +371,18 @@ class RecoveryPlanTest {
         long index = state.index();
         assertThat(state.recovery().holds(db)).isTrue();
         assertThat(
-                        ControlStateMachine.apply(state, ++index, new ClusterCommand.FinishRecovery())
+                        ControlStateMachine.apply(
+                                        state, ++index, new ClusterCommand.FinishRecovery())
                                 .outcome())
                 .isInstanceOf(Outcome.Rejected.class);
         state =
-                ControlStateMachine.apply(state, ++index, new ClusterCommand.ReleaseVolumes(List.of(db)))
+                ControlStateMachine.apply(
+                                state, ++index, new ClusterCommand.ReleaseVolumes(List.of(db)))
                         .state();
         assertThat(state.recovery().isOpen()).isTrue();
-        state = ControlStateMachine.apply(state, ++index, new ClusterCommand.FinishRecovery()).state();
+        state =
+                ControlStateMachine.apply(state, ++index, new ClusterCommand.FinishRecovery())
+                        .state();
         assertThat(state.recovery().isOpen()).isFalse();
     }
 

@@ -65,7 +65,8 @@ class SubmissionsTest {
         for (int i = 0; i < 20; i++) {
             submit("h" + i);
         }
-        Command large = new ProjectCommand.DeleteProject("p".repeat(EntryCodec.ENTRY_BYTES_MAX - 200));
+        Command large =
+                new ProjectCommand.DeleteProject("p".repeat(EntryCodec.ENTRY_BYTES_MAX - 200));
         submissions.submit(
                 large, Runnable::run, outcome -> told.add(outcome.getClass().getSimpleName()));
         while (!engine.proposals.isEmpty()) {

@@ -90,7 +90,8 @@ final class CheckedRun {
         assertThat(owners.projectFences()).allMatch(after.mappingBook().fencedHosts()::contains);
         assertThat(owners.adminSchedules()).allMatch(after.schedules()::containsKey);
         assertThat(owners.adminJobs()).allMatch(job -> after.jobs().all().get(job).isOpen());
-        Command change = command instanceof AccessCommand.Administer request ? request.change() : command;
+        Command change =
+                command instanceof AccessCommand.Administer request ? request.change() : command;
         if (change instanceof ProjectCommand.InProject) {
             checkAdministratorsSettings(before, after);
         }

@@ -107,7 +107,10 @@ class GoldenFilesTest {
                 new JobCommand.ChangeSettings(settings, settings.withTrash(Duration.ofDays(1))));
         entry("entry-v1-alua", explicitAlua(true), explicitAlua(false));
         NodeRecord node = Fixture.node(3, 4, "rack", 2).withNvme("10.0.0.1:4420");
-        entry("entry-v1-nvme", new ClusterCommand.RegisterNode(node), new ClusterCommand.ReturnNode(node));
+        entry(
+                "entry-v1-nvme",
+                new ClusterCommand.RegisterNode(node),
+                new ClusterCommand.ReturnNode(node));
         List<String> iscsi = List.of("192.0.2.1:3260", "[2001:db8::1]:3260");
         List<String> nvme = List.of("192.0.2.1:4420", "[2001:db8::1]:4420");
         entry(

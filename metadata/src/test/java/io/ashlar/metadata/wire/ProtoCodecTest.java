@@ -64,12 +64,15 @@ class ProtoCodecTest {
                             new ProcessId(new NodeId(4), 5),
                             new DeviceId(new UUID(6, 7))),
                     new ClusterCommand.NoteScrubs(new NodeId(4), SnapshotHistory.scrubMarks()),
-                    new ClusterCommand.DrainDevice(new NodeId(4), new DeviceId(new UUID(6, 7)), true),
+                    new ClusterCommand.DrainDevice(
+                            new NodeId(4), new DeviceId(new UUID(6, 7)), true),
                     new ClusterCommand.SetRdmaPortals(
                             new ProcessId(new NodeId(4), 5), List.of("192.0.2.4:4420")),
                     new SnapshotCommand.CreateLabeled(
                             new SnapshotCommand.TakeSnapshots(
-                                    List.of(new SnapshotCommand.TakeSnapshots.Part(new VolumeId(1), 2)),
+                                    List.of(
+                                            new SnapshotCommand.TakeSnapshots.Part(
+                                                    new VolumeId(1), 2)),
                                     "daily",
                                     1000),
                             new TreeMap<>(Map.of("app", "db"))),
@@ -113,7 +116,8 @@ class ProtoCodecTest {
                                     true),
                             2,
                             new ProcessId(new NodeId(4), 5)),
-                    new HostCommand.KeepMappings(new VolumeCommand.DeleteVolume(new VolumeId(1), 2)),
+                    new HostCommand.KeepMappings(
+                            new VolumeCommand.DeleteVolume(new VolumeId(1), 2)),
                     new ProjectCommand.InProject("acme", new HostCommand.CreateHost("h")),
                     new ProjectCommand.CreateProject("acme", new ProjectAmounts(1, 2, 3, 4)),
                     new ProjectCommand.SetQuotas("acme", new ProjectAmounts(1, 2, 3, 4)),

@@ -129,8 +129,7 @@ public final class RandomCommands {
         return switch (random.nextInt(8)) {
             case 0 -> plainVolume().labeled(labels());
             case 1 -> plainVolume().with(Durability.REPLICATED);
-            case 2 ->
-                    plainVolume().encrypted(BackupSamples.REPOSITORY.secrets());
+            case 2 -> plainVolume().encrypted(BackupSamples.REPOSITORY.secrets());
             case 3 ->
                     chance(2)
                             ? plainVolume().forEveryHost(true)
@@ -165,7 +164,9 @@ public final class RandomCommands {
                             id, epoch, volume.bytes(), size(), chance(2) ? "" : snapshotName(), 5);
             case 9 -> new VolumeCommand.LabelVolume(id, labels(), new TreeSet<>(labels().keySet()));
             case 10, 11 -> new VolumeCommand.LimitVolume(id, limits());
-            case 12 -> new VolumeCommand.ChangeReservations(id, epoch, ReservationSamples.change(random));
+            case 12 ->
+                    new VolumeCommand.ChangeReservations(
+                            id, epoch, ReservationSamples.change(random));
             case 13 ->
                     chance(2)
                             ? new VolumeCommand.HardenVolume(id, epoch)
@@ -195,7 +196,8 @@ public final class RandomCommands {
                     new SnapshotCommand.ChangeSnapshot(
                             id, layer, Optional.of(snapshotName()), Optional.empty());
             case 5, 6 ->
-                    new SnapshotCommand.ChangeSnapshot(id, layer, Optional.empty(), Optional.of(chance(2)));
+                    new SnapshotCommand.ChangeSnapshot(
+                            id, layer, Optional.empty(), Optional.of(chance(2)));
             case 7 -> new SnapshotCommand.DeleteSnapshot(id, layer);
             case 8 -> new SnapshotCommand.DeferSnapshotDeletion(id, layer);
             case 9 ->
@@ -316,7 +318,8 @@ public final class RandomCommands {
         VolumeId id = volume.id();
         long epoch = volume.accessEpoch();
         return switch (random.nextInt(4)) {
-            case 0 -> new VolumeCommand.BeginImport(any.id(), any.accessEpoch(), STREAM, layer(any));
+            case 0 ->
+                    new VolumeCommand.BeginImport(any.id(), any.accessEpoch(), STREAM, layer(any));
             case 1 -> new VolumeCommand.NoteImport(id, STREAM, true, 0);
             case 2 -> new VolumeCommand.FinishImport(id, epoch, STREAM, snapshotName(), STREAM, 5);
             default -> new VolumeCommand.CancelImport(id, epoch, STREAM);
@@ -364,7 +367,8 @@ public final class RandomCommands {
     private Command ofBackup(VolumeRecord volume) {
         BackupPolicy policy = pick(state.backups().policies().values(), null);
         if (state.backups().repositories().isEmpty()) {
-            return new BackupCommand.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty());
+            return new BackupCommand.SetBackupRepository(
+                    BackupSamples.REPOSITORY, Optional.empty());
         } else if (policy == null || chance(4)) {
             return BackupSamples.policy(volume.id());
         }

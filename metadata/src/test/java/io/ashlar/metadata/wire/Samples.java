@@ -135,8 +135,10 @@ public final class Samples {
             case 11 -> new VolumeCommand.DeleteVolume(volume(), random.nextInt(4));
             case 12 ->
                     random.nextInt(2) == 0
-                            ? new VolumeCommand.TakeOwnership(volume(), random.nextInt(4), process())
-                            : new VolumeCommand.MoveOwnership(volume(), random.nextInt(4), process());
+                            ? new VolumeCommand.TakeOwnership(
+                                    volume(), random.nextInt(4), process())
+                            : new VolumeCommand.MoveOwnership(
+                                    volume(), random.nextInt(4), process());
             case 13 ->
                     random.nextInt(2) == 0
                             ? new HostCommand.CreateHost("iqn." + name())
@@ -191,11 +193,13 @@ public final class Samples {
                             volume(),
                             new TreeMap<>(Map.of("k" + random.nextInt(3), name())),
                             new TreeSet<>(List.of("k" + random.nextInt(3))));
-            case 38 -> new VolumeCommand.TrashVolume(volume(), random.nextInt(4), random.nextInt(9));
+            case 38 ->
+                    new VolumeCommand.TrashVolume(volume(), random.nextInt(4), random.nextInt(9));
             case 39 -> new VolumeCommand.RestoreVolume(volume(), name());
             case 40 -> new VolumeCommand.PurgeVolume(volume(), random.nextInt(9));
             case 35 ->
-                    new AccessCommand.ConcludeRequest(request(), 199 + random.nextInt(4), "{}" + name());
+                    new AccessCommand.ConcludeRequest(
+                            request(), 199 + random.nextInt(4), "{}" + name());
             case 41 ->
                     new SnapshotCommand.TakeSnapshots(
                             IntStream.range(0, 1 + random.nextInt(2))
@@ -206,7 +210,8 @@ public final class Samples {
                             name(),
                             random.nextInt(1000));
             case 42 ->
-                    new SnapshotCommand.ChangeSnapshot(volume(), layer(), name(), random.nextInt(2) == 0);
+                    new SnapshotCommand.ChangeSnapshot(
+                            volume(), layer(), name(), random.nextInt(2) == 0);
             case 43 -> new SnapshotCommand.DeleteSnapshot(volume(), layer());
             case 44 ->
                     new SnapshotCommand.RollBack(
@@ -243,8 +248,7 @@ public final class Samples {
                             "iqn." + name(),
                             random.nextInt(2) == 0 ? Optional.empty() : Optional.of(sealedChap()),
                             sealedChap());
-            case 61 ->
-                    ((VolumeCommand.CreateVolume) command(10)).encrypted(sealed());
+            case 61 -> ((VolumeCommand.CreateVolume) command(10)).encrypted(sealed());
             case 62 -> new VolumeCommand.ResealVolumeKey(volume(), sealed(), sealed());
             case 63 ->
                     new VolumeCommand.ShrinkVolume(
@@ -258,7 +262,8 @@ public final class Samples {
                     new SnapshotCommand.TakeCopyPoint(
                             volume(), random.nextInt(4), new CopyPointKey.Closed(sealed()));
             case 65 ->
-                    ((VolumeCommand.CreateVolume) command(random.nextInt(2) == 0 ? 10 : 61)).with(Durability.REPLICATED);
+                    ((VolumeCommand.CreateVolume) command(random.nextInt(2) == 0 ? 10 : 61))
+                            .with(Durability.REPLICATED);
             case 66 -> reconfigure(new Change.LeadAlone());
             case 67 ->
                     new JobCommand.StartJob(
@@ -295,9 +300,10 @@ public final class Samples {
             case 73 -> new VolumeCommand.HardenVolume(volume(), random.nextInt(4));
             case 76 -> new HostCommand.MapToEveryHost(volume(), random.nextInt(5) - 1);
             case 77 -> new HostCommand.UnmapFromEveryHost(volume());
-            case 79 -> new HostCommand.SetNqn("iqn." + name(), "nqn." + name(), random.nextInt(4) != 0);
-            case 80 ->
-                    forEveryHost(command(List.of(10, 45, 61, 65).get(random.nextInt(4))));
+            case 79 ->
+                    new HostCommand.SetNqn(
+                            "iqn." + name(), "nqn." + name(), random.nextInt(4) != 0);
+            case 80 -> forEveryHost(command(List.of(10, 45, 61, 65).get(random.nextInt(4))));
             case 81 ->
                     new AccessCommand.CreateToken(
                             new ApiToken(
@@ -328,7 +334,9 @@ public final class Samples {
             case 90 -> new ClusterCommand.FinalizeUpgrade(random.nextInt(3));
             case 91 -> new ClusterCommand.ReleaseVolumes(List.of(volume(), volume()));
             case 92 -> new ClusterCommand.FinishRecovery();
-            case 78 -> new ClusterCommand.ReturnNode(((ClusterCommand.RegisterNode) command(1)).node());
+            case 78 ->
+                    new ClusterCommand.ReturnNode(
+                            ((ClusterCommand.RegisterNode) command(1)).node());
             case 75 ->
                     random.nextInt(2) == 0
                             ? new SnapshotCommand.ChangeSnapshot(
@@ -485,5 +493,9 @@ public final class Samples {
                 .get(Math.max(0, random.nextInt(12) - 6));
     }
 
-private static Command forEveryHost(Command creation) { return creation instanceof VolumeCommand.CreateVolume volume ? volume.forEveryHost(true) : new SnapshotCommand.CreateForEveryHost(creation); }
+    private static Command forEveryHost(Command creation) {
+        return creation instanceof VolumeCommand.CreateVolume volume
+                ? volume.forEveryHost(true)
+                : new SnapshotCommand.CreateForEveryHost(creation);
+    }
 }

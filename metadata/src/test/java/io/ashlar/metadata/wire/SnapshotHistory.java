@@ -172,7 +172,8 @@ final class SnapshotHistory {
     private static VolumeCommand.CreateVolume volume(Snapshot snapshot, String name) {
         VolumeRecord like = firstVolume(snapshot);
         String pool = snapshot.state().pools().get(like.pool()).name();
-        return new VolumeCommand.CreateVolume(name, pool, 1 << 20, 1 << 20, 512, 0, like.owner(), -1);
+        return new VolumeCommand.CreateVolume(
+                name, pool, 1 << 20, 1 << 20, 512, 0, like.owner(), -1);
     }
 
     /** Every volume with a table after many changes; whatever they are, some of all fields. */
@@ -206,7 +207,8 @@ final class SnapshotHistory {
                 new HostCommand.CreateHost("none"),
                 new HostCommand.CreateHost("one-way"),
                 new HostCommand.SetChap("mutual", Optional.of(new ChapSecrets(one, two))),
-                new HostCommand.SetChap("one-way", Optional.of(new ChapSecrets(one, Optional.empty()))),
+                new HostCommand.SetChap(
+                        "one-way", Optional.of(new ChapSecrets(one, Optional.empty()))),
                 new JobCommand.ChangeSettings(
                         snapshot.state().settings(),
                         new ClusterSettings(Duration.ofMinutes(7), 5, false, 2 << 20, 1L << 30)));
@@ -308,7 +310,8 @@ final class SnapshotHistory {
                 snapshot,
                 new VolumeCommand.LimitVolume(
                         state.volumes().lastKey(), new QosLimits(1_000, 100 << 20, 5)),
-                new ClusterCommand.LimitPool(state.pools().lastKey(), new QosLimits(0, 1L << 30, 0)));
+                new ClusterCommand.LimitPool(
+                        state.pools().lastKey(), new QosLimits(0, 1L << 30, 0)));
     }
 
     private static Snapshot withSchedules(Snapshot snapshot) {
@@ -380,7 +383,8 @@ final class SnapshotHistory {
     private static Snapshot withCompression(Snapshot snapshot) {
         return after(
                 snapshot,
-                new ClusterCommand.CompressPool(snapshot.state().pools().firstKey(), Compression.LZ4));
+                new ClusterCommand.CompressPool(
+                        snapshot.state().pools().firstKey(), Compression.LZ4));
     }
 
     /** One volume that is protected, and one that was. */
@@ -417,7 +421,9 @@ final class SnapshotHistory {
         return after(
                 snapshot,
                 new VolumeCommand.AgeTrash(
-                        List.of(new VolumeCommand.AgeTrash.Part(volume.id(), 1_000, left, left - day))),
+                        List.of(
+                                new VolumeCommand.AgeTrash.Part(
+                                        volume.id(), 1_000, left, left - day))),
                 new HostCommand.MapVolume(new Mapping("one-way", last.id(), 400)),
                 new HostCommand.MapVolumeToGroup("group", last.id(), 401),
                 new VolumeCommand.TrashVolume(last.id(), last.accessEpoch(), 2_000));
@@ -474,7 +480,8 @@ final class SnapshotHistory {
 
     private static Snapshot withBuilds(Snapshot snapshot) {
         Command registration = new ClusterCommand.RegisterNode(Fixture.node(65, 1, "rack", 0));
-        return after(snapshot, new ClusterCommand.Announce(registration, new Build("0.2.0+1", 1, 2)));
+        return after(
+                snapshot, new ClusterCommand.Announce(registration, new Build("0.2.0+1", 1, 2)));
     }
 
     /** Format version 3, and a value in each field that it adds. */
@@ -558,7 +565,8 @@ final class SnapshotHistory {
                                 volume.layers().snapshots().firstKey(),
                                 new TreeMap<>(Map.of("app", "db")),
                                 new TreeSet<>()),
-                        new VolumeCommand.DeferVolumeDeletion(volume.id(), volume.accessEpoch(), 1000))
+                        new VolumeCommand.DeferVolumeDeletion(
+                                volume.id(), volume.accessEpoch(), 1000))
                 .state();
     }
 
@@ -570,8 +578,10 @@ final class SnapshotHistory {
         ProcessId owner = Fixture.node(65, 1, "rack", 0).process();
         return after(
                         new Snapshot(state, new SessionImage(0, new TreeMap<>())),
-                        new ProjectCommand.CreateProject("acme", new ProjectAmounts(1L << 40, 2, 3, 4)),
-                        new ProjectCommand.InProject("acme", new HostCommand.CreateHost(host.name())),
+                        new ProjectCommand.CreateProject(
+                                "acme", new ProjectAmounts(1L << 40, 2, 3, 4)),
+                        new ProjectCommand.InProject(
+                                "acme", new HostCommand.CreateHost(host.name())),
                         new VolumeCommand.CreateVolume(
                                 "acme:db",
                                 state.pools().firstEntry().getValue().name(),
@@ -584,9 +594,12 @@ final class SnapshotHistory {
                         new HostCommand.MapWithMode(host, volume, 100, mode, false),
                         new HostCommand.UnmapVolume(host.name(), volume),
                         new HostCommand.MapWithMode(host, volume, 101, mode, false),
-                        SnapshotCommand.TakeSnapshots.at(new TreeMap<>(Map.of(volume, 1L)), "s", 1000),
+                        SnapshotCommand.TakeSnapshots.at(
+                                new TreeMap<>(Map.of(volume, 1L)), "s", 1000),
                         new SnapshotCommand.MapSnapshot(
-                                new HostCommand.MapWithMode(host, volume, 102, mode, false), 1, owner),
+                                new HostCommand.MapWithMode(host, volume, 102, mode, false),
+                                1,
+                                owner),
                         new HostCommand.FenceHost(host.name(), true))
                 .state();
     }
@@ -600,8 +613,10 @@ final class SnapshotHistory {
                         "restored", pool, 4096, model.chunkBytes(), 512, 0, owner, -1);
         return after(
                         new Snapshot(state, new SessionImage(0, new TreeMap<>())),
-                        new BackupCommand.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty()),
-                        new BackupCommand.CreateWithBase(creation, BackupSamples.BASE, Fixture.STAMP),
+                        new BackupCommand.SetBackupRepository(
+                                BackupSamples.REPOSITORY, Optional.empty()),
+                        new BackupCommand.CreateWithBase(
+                                creation, BackupSamples.BASE, Fixture.STAMP),
                         BackupSamples.policy(new VolumeId(state.nextVolumeId())),
                         BackupSamples.status(state.index() + 3))
                 .state();

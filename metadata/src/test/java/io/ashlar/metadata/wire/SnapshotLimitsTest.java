@@ -55,7 +55,8 @@ class SnapshotLimitsTest {
     private static void assertRejectionRoundTrip(int format, String text) {
         var tenants = new Tenants(format);
         VolumeId volume = tenants.created(volume("db", GIB));
-        Outcome outcome = tenants.cluster.apply(new VolumeCommand.RenameVolume(volume, text, "other"));
+        Outcome outcome =
+                tenants.cluster.apply(new VolumeCommand.RenameVolume(volume, text, "other"));
         assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
         var session = new SessionImage.Session(1, 1, new TreeMap<>(Map.of(1L, outcome)));
         var snapshot =

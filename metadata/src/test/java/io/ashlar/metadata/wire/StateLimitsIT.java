@@ -213,7 +213,8 @@ class StateLimitsIT {
                     if (joined[0] % hosts.size() == 0) {
                         cluster.applied(new HostCommand.CreateHostGroup(group));
                     }
-                    return new HostCommand.JoinHostGroup(group, hosts.get(joined[0]++ % hosts.size()));
+                    return new HostCommand.JoinHostGroup(
+                            group, hosts.get(joined[0]++ % hosts.size()));
                 });
     }
 
@@ -282,7 +283,9 @@ class StateLimitsIT {
                 () -> new HealthCommand.MuteHealth(new HealthMute("NODE_DOWN", name(""), 9), 1));
         count(
                 Limits.POOLS_MAX - 1,
-                () -> new ClusterCommand.CreatePool(name(""), 3, 2, List.of(cluster.group().placement())));
+                () ->
+                        new ClusterCommand.CreatePool(
+                                name(""), 3, 2, List.of(cluster.group().placement())));
         count(
                 Limits.NODES_MAX - 3,
                 () ->

@@ -49,7 +49,9 @@ public final class Metrics implements AutoCloseable {
             ProcessId self,
             MetadataClient metadata,
             ReplicationNode replication,
-            VolumeMoves moves, WallClock wallClock) { this.wallClock = wallClock;
+            VolumeMoves moves,
+            WallClock wallClock) {
+        this.wallClock = wallClock;
         this.metadata = metadata;
         this.moves = moves;
         this.latencies = new LatencyMetrics(registry, replication.latencies()::measurements);

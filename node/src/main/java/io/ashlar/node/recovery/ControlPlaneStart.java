@@ -67,7 +67,8 @@ public final class ControlPlaneStart {
      * @param devices the working devices; no group uses them yet
      * @throws OperatorException if the node must not start
      */
-    public static ControlPlaneStart prepare(Clock clock, NodeConfiguration node, MetadataConfig config, List<ChunkDevice> devices) {
+    public static ControlPlaneStart prepare(
+            Clock clock, NodeConfiguration node, MetadataConfig config, List<ChunkDevice> devices) {
         ControlPlaneStart start = new ControlPlaneStart(node, config, devices);
         try {
             if (Files.exists(start.files.rejoinMarker())) {

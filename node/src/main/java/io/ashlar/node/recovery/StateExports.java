@@ -46,7 +46,7 @@ public final class StateExports implements AutoCloseable {
 
     private final Path configurationFile;
     private final ProcessId self;
-private final Environment env;
+    private final Environment env;
     private final MetadataClient metadata;
     private final LongSupplier term;
     private final Supplier<List<LocalDevice>> devices;
@@ -64,7 +64,10 @@ private final Environment env;
             ProcessId self,
             MetadataClient metadata,
             LongSupplier term,
-            Supplier<List<LocalDevice>> devices, Environment env) { this.env = env; this.configurationFile = configuration.file();
+            Supplier<List<LocalDevice>> devices,
+            Environment env) {
+        this.env = env;
+        this.configurationFile = configuration.file();
         this.self = self;
         this.metadata = metadata;
         this.term = term;
@@ -88,8 +91,7 @@ private final Environment env;
     private synchronized Encoded encode(ControlState state) {
         Encoded last = encoded;
         if (last == null || last.export.state().index() < state.index()) {
-            StateExport export =
-                    new StateExport(state, env.millis(), term.getAsLong());
+            StateExport export = new StateExport(state, env.millis(), term.getAsLong());
             last = new Encoded(export, RecoveryFiles.encode(export));
             encoded = last;
         }

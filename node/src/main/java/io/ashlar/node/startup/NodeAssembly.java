@@ -219,7 +219,8 @@ public final class NodeAssembly implements AutoCloseable {
         run(keys.task());
         Optional<NodeSecurity> security = NodeSecurity.open(configuration);
         ControlPlaneStart controlPlane =
-                ControlPlaneStart.prepare(clock, 
+                ControlPlaneStart.prepare(
+                        clock,
                         configuration,
                         metadataConfig(bootId, security.map(NodeSecurity::credentials)),
                         devices.working());
@@ -238,7 +239,9 @@ public final class NodeAssembly implements AutoCloseable {
                                         self,
                                         metadata,
                                         () -> server.status().term(),
-                                        devices::all, env).start(tasks));
+                                        devices::all,
+                                        env)
+                                .start(tasks));
         health.add(() -> new LocalChecks(configuration.node()).backups(backups.problems()));
         health.add(() ->
                 new LocalChecks(configuration.node()).stateSnapshots(server.snapshotProblem()));
@@ -411,7 +414,10 @@ public final class NodeAssembly implements AutoCloseable {
         health.add(() -> new LocalChecks(self.node()).deviceDrains(balancer.blockedDrains()));
 
         String target = "iqn.2026-11.io.ashlar:" + configuration.cluster();
-        Metrics metrics = opened("metrics", new Metrics(self, metadata, groups, volumes.moves(), env.wallClock()));
+        Metrics metrics =
+                opened(
+                        "metrics",
+                        new Metrics(self, metadata, groups, volumes.moves(), env.wallClock()));
         devices.working().forEach(metrics::add);
         security.ifPresent(part -> metrics.addCertificate(part::certificateEnd));
         security.ifPresent(part -> health.add(part::conditions));
@@ -641,7 +647,10 @@ public final class NodeAssembly implements AutoCloseable {
                         new ControlAccess(metadata, env),
                         local,
                         peers,
-                        (name, link, token) -> new HttpPeerClient(name, link, token, clock), new Repositories(() -> local.keys().keys(), StoreLocation::open, env.clock()), security);
+                        (name, link, token) -> new HttpPeerClient(name, link, token, clock),
+                        new Repositories(
+                                () -> local.keys().keys(), StoreLocation::open, env.clock()),
+                        security);
         var diagnostics =
                 new Diagnostics(configuration.file(), configuration.log().file(), env.wallClock());
         AdminApi api = new AdminApi(operations, peers, diagnostics::addTo);

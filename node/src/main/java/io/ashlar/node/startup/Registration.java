@@ -200,7 +200,9 @@ final class Registration {
         boolean isKnown = metadata.state().nodes().containsKey(record.id());
         metadata.submit(
                 new ClusterCommand.Announce(
-                        isKnown ? new ClusterCommand.ReturnNode(record) : new ClusterCommand.RegisterNode(record),
+                        isKnown
+                                ? new ClusterCommand.ReturnNode(record)
+                                : new ClusterCommand.RegisterNode(record),
                         Build.CURRENT),
                 shard,
                 this::onOutcome);

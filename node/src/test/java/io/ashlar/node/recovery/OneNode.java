@@ -63,7 +63,8 @@ final class OneNode implements AutoCloseable {
         metadata.apply(new ClusterCommand.InitializeCluster(Fixtures.CLUSTER));
         metadata.apply(new ClusterCommand.RegisterNode(record));
         metadata.apply(
-                new ClusterCommand.CreatePool("default", 1, 1, Planner.place(1, 1, List.of(record))));
+                new ClusterCommand.CreatePool(
+                        "default", 1, 1, Planner.place(1, 1, List.of(record))));
     }
 
     List<LocalDevice> localDevices() {

@@ -162,7 +162,8 @@ final class RecoveredGroupsTest {
 
     private VolumeId create(OneNode node, String name) {
         metadata.apply(
-                new VolumeCommand.CreateVolume(name, "default", 4 << 20, 4 << 20, 512, 0, node.self, -1));
+                new VolumeCommand.CreateVolume(
+                        name, "default", 4 << 20, 4 << 20, 512, 0, node.self, -1));
         return metadata.state().volumes().lastKey();
     }
 

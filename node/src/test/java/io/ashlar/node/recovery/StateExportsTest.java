@@ -53,7 +53,8 @@ final class StateExportsTest {
                                     node.self,
                                     metadata,
                                     () -> 1,
-                                    node::localDevices, Environment.system(System::nanoTime))
+                                    node::localDevices,
+                                    Environment.system(System::nanoTime))
                             .start(new TaskRunner(System::nanoTime))) {
                 await(() -> isCurrent(good) && !exports.problems().isEmpty());
                 assertThat(exports.problems())
@@ -85,7 +86,8 @@ final class StateExportsTest {
                                     node.self,
                                     metadata,
                                     () -> 1,
-                                    node::localDevices, Environment.system(System::nanoTime))
+                                    node::localDevices,
+                                    Environment.system(System::nanoTime))
                             .start(new TaskRunner(System::nanoTime))) {
                 await(() -> isCurrent(good) && (isCurrent(gone) || !exports.problems().isEmpty()));
                 assertThat(gone).isEmptyDirectory();

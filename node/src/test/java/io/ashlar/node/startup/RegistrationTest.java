@@ -174,7 +174,8 @@ class RegistrationTest {
         end.run();
         settle();
         metadata.apply(
-                new ClusterCommand.Announce(new ClusterCommand.ReturnNode(Fixtures.node(1, 99)), Build.CURRENT));
+                new ClusterCommand.Announce(
+                        new ClusterCommand.ReturnNode(Fixtures.node(1, 99)), Build.CURRENT));
         assertThat(rdmaPortals()).isEqualTo(portals);
 
         start(Fixtures.CLUSTER);

@@ -26,17 +26,23 @@ final class BlockClient {
     private final SimScheduler scheduler;
     private final Map<SimProcess, Path> paths = new HashMap<>();
 
-    BlockClient(String name, SimScheduler scheduler) { this.name = name; this.scheduler = scheduler; }
+    BlockClient(String name, SimScheduler scheduler) {
+        this.name = name;
+        this.scheduler = scheduler;
+    }
 
     /** Waits for the result as long as the node's process lives. */
     IoResult submit(ControlProgram.Node node, IoRequest request) {
         SimProcess process = node.local().process();
         Path path = paths.computeIfAbsent(process, _ -> connect(node.local()));
         var result = new CompletableFuture<IoResult>();
-        var _ = path.connection.thenAcceptAsync(connection -> {
-            connection.received(0, true);
-            connection.submit(request, connection.stamp(), result::complete);
-        }, path.shard::execute);
+        var _ =
+                path.connection.thenAcceptAsync(
+                        connection -> {
+                            connection.received(0, true);
+                            connection.submit(request, connection.stamp(), result::complete);
+                        },
+                        path.shard::execute);
         while (process.isAlive()) {
             try {
                 return scheduler.get(result, POLL_NANOS);
@@ -51,10 +57,21 @@ final class BlockClient {
 
     private Path connect(SimLocalNode node) {
         var path = new Path(node.process().shard(name), new CompletableFuture<>());
-        path.shard.execute(() -> node.volumes().associate(new AssociationId(name, name, node.self().node()),
-                event -> { if (event instanceof AssociationEvent.MustClose) { paths.remove(node.process(), path); } },
-                path.shard,
-                made -> path.connection.complete(made.openConnection(new ConnectionProof.Pings(path.shard::execute)))));
+        path.shard.execute(() ->
+                node.volumes()
+                        .associate(
+                                new AssociationId(name, name, node.self().node()),
+                                event -> {
+                                    if (event instanceof AssociationEvent.MustClose) {
+                                        paths.remove(node.process(), path);
+                                    }
+                                },
+                                path.shard,
+                                made ->
+                                        path.connection.complete(
+                                                made.openConnection(
+                                                        new ConnectionProof.Pings(
+                                                                path.shard::execute)))));
         return path;
     }
 }

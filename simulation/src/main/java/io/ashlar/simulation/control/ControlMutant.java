@@ -5,7 +5,7 @@ import io.ashlar.simulation.world.ControlFlaw;
 /** A deliberate bug in the control plane, and the invariant that must catch it. */
 public enum ControlMutant {
     /** An incremental backup compares its snapshot with itself. */
- WRONG_BASE(ControlInvariants.BACKUP, ControlFlaw.NONE),
+    WRONG_BASE(ControlInvariants.BACKUP, ControlFlaw.NONE),
 
     /** A mirror's receiver does not repeat a write that has failed. */
     WRITE_UNCHECKED(ControlInvariants.MIRROR, ControlFlaw.NONE),
@@ -16,9 +16,16 @@ public enum ControlMutant {
     private final String invariant;
     private final ControlFlaw flaw;
 
-    ControlMutant(String invariant, ControlFlaw flaw) { this.invariant = invariant; this.flaw = flaw; }
+    ControlMutant(String invariant, ControlFlaw flaw) {
+        this.invariant = invariant;
+        this.flaw = flaw;
+    }
 
-    public String invariant() { return invariant; }
+    public String invariant() {
+        return invariant;
+    }
 
-    ControlFlaw flaw() { return flaw; }
+    ControlFlaw flaw() {
+        return flaw;
+    }
 }

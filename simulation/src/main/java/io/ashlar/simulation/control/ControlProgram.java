@@ -67,7 +67,9 @@ final class ControlProgram implements NodeProgram {
 
     /** What clients reach of one process. */
     record Node(SimLocalNode local, SimScheduler scheduler, Operations operations) {
-        boolean isRunning() { return local.process().isRunning(); }
+        boolean isRunning() {
+            return local.process().isRunning();
+        }
     }
 
     /** What both the data path and the operations of a process need. */
@@ -80,97 +82,182 @@ final class ControlProgram implements NodeProgram {
     private final Map<NodeId, Base> bases = new HashMap<>();
     private final SortedMap<NodeId, Node> nodes = new TreeMap<>();
 
-    ControlProgram(long seed, SimObjects objects, Function<SimScheduler, PeerClient.Connector> connectors, @Nullable ControlMutant mutant) {
+    ControlProgram(
+            long seed,
+            SimObjects objects,
+            Function<SimScheduler, PeerClient.Connector> connectors,
+            @Nullable ControlMutant mutant) {
         this.objects = objects;
         this.connectors = connectors;
         this.mutant = mutant;
-        var groups = new ReplicationProgram(PgRules.ALL, ReplicationProgram.settings(seed), HealingRules.ALL);
-        volumes = new VolumeProgram(groups.withImages(this::images), FenceRules.ALL, SessionRules.ALL);
+        var groups =
+                new ReplicationProgram(
+                        PgRules.ALL, ReplicationProgram.settings(seed), HealingRules.ALL);
+        volumes =
+                new VolumeProgram(
+                        groups.withImages(this::images), FenceRules.ALL, SessionRules.ALL);
     }
 
     /** The newest process of each node, which may have died. */
-    List<Node> nodes() { return List.copyOf(nodes.values()); }
+    List<Node> nodes() {
+        return List.copyOf(nodes.values());
+    }
 
     private Base base(SimProcess process) {
         var scheduler = new SimScheduler(process);
         SimRandom random = process.random().split();
-        Nonces nonces = count -> {
-            byte[] bytes = new byte[count];
-            for (int i = 0; i < count; i++) { bytes[i] = (byte) random.nextInt(256); }
-            return bytes;
-        };
+        Nonces nonces =
+                count -> {
+                    byte[] bytes = new byte[count];
+                    for (int i = 0; i < count; i++) {
+                        bytes[i] = (byte) random.nextInt(256);
+                    }
+                    return bytes;
+                };
         long startMillis = WALL_CLOCK_START_MILLIS + random.nextInt(1_000);
-        WallClock wallClock = () -> startMillis + WALL_CLOCK_SPEED * process.world().nowNanos() / SimWorld.MILLI;
-        return new Base(scheduler, new Environment(scheduler, wallClock, random, nonces),
-                new Repositories(() -> SimKeys.CLUSTER, (_, _) -> objects.client(scheduler), scheduler));
+        WallClock wallClock =
+                () -> startMillis + WALL_CLOCK_SPEED * process.world().nowNanos() / SimWorld.MILLI;
+        return new Base(
+                scheduler,
+                new Environment(scheduler, wallClock, random, nonces),
+                new Repositories(
+                        () -> SimKeys.CLUSTER, (_, _) -> objects.client(scheduler), scheduler));
     }
 
     private ExternalImages images(SimProcess process, SimMetadata metadata) {
         Base base = Objects.requireNonNull(bases.get(process.id().node()));
-        var images = new BaseImages(process.id().node(), metadata::state, base.repositories, base.env);
+        var images =
+                new BaseImages(process.id().node(), metadata::state, base.repositories, base.env);
         metadata.watch(process.shard("images"), images::onState);
         return images;
     }
 
     @Override
-    public Running start(SimProcess process, SimTransport transport, SimMetadata metadata, List<ChunkDevice> devices, Consumer<String> fatal) {
+    public Running start(
+            SimProcess process,
+            SimTransport transport,
+            SimMetadata metadata,
+            List<ChunkDevice> devices,
+            Consumer<String> fatal) {
         Base base = base(process);
         bases.put(process.id().node(), base);
         Running program = volumes.start(process, transport, metadata, devices, fatal);
         var groups = (ReplicationNode) program.groups();
         VolumeService service = program.volumes().orElseThrow();
-        var imports = new ImportHost(service, process.clock(), process.shard("imports"), groups::areHostsWaiting);
-        var local = new SimLocalNode(process, metadata, program, groups, service, mutant == ControlMutant.WRITE_UNCHECKED ? new UncheckedWriter(imports) : imports);
-        var operations = new Operations(new ControlAccess(metadata, base.env), local, new OtherNodes(groups), connectors.apply(base.scheduler), base.repositories, Optional.empty());
+        var imports =
+                new ImportHost(
+                        service,
+                        process.clock(),
+                        process.shard("imports"),
+                        groups::areHostsWaiting);
+        var local =
+                new SimLocalNode(
+                        process,
+                        metadata,
+                        program,
+                        groups,
+                        service,
+                        mutant == ControlMutant.WRITE_UNCHECKED
+                                ? new UncheckedWriter(imports)
+                                : imports);
+        var operations =
+                new Operations(
+                        new ControlAccess(metadata, base.env),
+                        local,
+                        new OtherNodes(groups),
+                        connectors.apply(base.scheduler),
+                        base.repositories,
+                        Optional.empty());
         nodes.put(process.id().node(), new Node(local, base.scheduler, operations));
 
         var tasks = new TaskRunner(base.scheduler);
-        SnapshotContents contents = mutant == ControlMutant.WRONG_BASE ? withWrongBase(operations) : operations.contents;
-var workers = new BackupWorkers(process.id(), metadata, base.repositories, contents, base.env, tasks);
+        SnapshotContents contents =
+                mutant == ControlMutant.WRONG_BASE
+                        ? withWrongBase(operations)
+                        : operations.contents;
+        var workers =
+                new BackupWorkers(
+                        process.id(), metadata, base.repositories, contents, base.env, tasks);
         metadata.watch(process.shard("backups"), workers::onState);
-        tasks.start(new BackupScheduler(metadata, local.snapshots(), groups::isReachable, base.env).task());
+        tasks.start(
+                new BackupScheduler(metadata, local.snapshots(), groups::isReachable, base.env)
+                        .task());
         tasks.start(new SnapshotScheduler(metadata, local.snapshots(), base.env::millis).task());
         tasks.start(new MirrorWorkers(operations.mirrorServices, local, tasks).task());
         return program;
     }
 
-private static SnapshotContents withWrongBase(Operations operations) {
- BlockGroups flawed = (request, shard, done) -> operations.local.groups().submit(request instanceof PgRequest.ListChanges(var pg, var chunk, int count, var since) ? new PgRequest.ListChanges(pg, chunk, count, since.map(_ -> chunk)) : request, shard, done);
- return new SnapshotContents(operations.control, flawed, new TransferThrottle(() -> false, operations.control.env().clock())); }
+    private static SnapshotContents withWrongBase(Operations operations) {
+        BlockGroups flawed =
+                (request, shard, done) ->
+                        operations
+                                .local
+                                .groups()
+                                .submit(
+                                        request
+                                                        instanceof
+                                                        PgRequest.ListChanges(
+                                                                var pg,
+                                                                var chunk,
+                                                                int count,
+                                                                var since)
+                                                ? new PgRequest.ListChanges(
+                                                        pg, chunk, count, since.map(_ -> chunk))
+                                                : request,
+                                        shard,
+                                        done);
+        return new SnapshotContents(
+                operations.control,
+                flawed,
+                new TransferThrottle(() -> false, operations.control.env().clock()));
+    }
 
-private record UncheckedWriter(ImportWriter writer) implements ImportWriter {
+    private record UncheckedWriter(ImportWriter writer) implements ImportWriter {
         @Override
         public CompletableFuture<IoResult> submit(UUID stream, IoRequest request) {
             return writer.submit(stream, request).thenApply(_ -> new IoResult.Done(Payload.EMPTY));
         }
 
         @Override
-        public boolean isHostIoQueued() { return writer.isHostIoQueued(); }
+        public boolean isHostIoQueued() {
+            return writer.isHostIoQueued();
+        }
     }
 
     /** Reachable nodes report their status at once, and nothing else. */
     private final class OtherNodes implements Peers {
         private final ReplicationNode own;
 
-        OtherNodes(ReplicationNode own) { this.own = own; }
+        OtherNodes(ReplicationNode own) {
+            this.own = own;
+        }
 
         @Override
         public Map<NodeId, Schemas.Local> ask(Collection<NodeRecord> asked) {
             Map<NodeId, Schemas.Local> answers = new TreeMap<>();
             for (NodeRecord record : asked) {
                 Node node = nodes.get(record.id());
-                if (node != null && node.isRunning() && own.isReachable(node.local.self())) { answers.put(record.id(), node.operations.cluster.local()); }
+                if (node != null && node.isRunning() && own.isReachable(node.local.self())) {
+                    answers.put(record.id(), node.operations.cluster.local());
+                }
             }
             return answers;
         }
 
         @Override
-        public <T> Map<NodeId, T> get(Collection<NodeRecord> asked, Class<T> report) { return new TreeMap<>(); }
+        public <T> Map<NodeId, T> get(Collection<NodeRecord> asked, Class<T> report) {
+            return new TreeMap<>();
+        }
 
         @Override
-        public Map<NodeId, Schemas.FenceProof> fenceProofs(Collection<NodeRecord> asked, VolumeId volume) { return new TreeMap<>(); }
+        public Map<NodeId, Schemas.FenceProof> fenceProofs(
+                Collection<NodeRecord> asked, VolumeId volume) {
+            return new TreeMap<>();
+        }
 
         @Override
-        public Schemas.RepositoryCheck checkRepository(NodeRecord node, String repository) { throw new UnsupportedOperationException("not simulated"); }
+        public Schemas.RepositoryCheck checkRepository(NodeRecord node, String repository) {
+            throw new UnsupportedOperationException("not simulated");
+        }
     }
 }

@@ -51,11 +51,23 @@ public final class ControlRun {
         objects = new SimObjects(random.split());
         history = new WriteHistory(random.split());
         invariants = new ControlInvariants(history);
-        clients = new SimScheduler(new SimProcess(world, new ProcessId(new NodeId(1_000), 1), new UUID(0, 0), 0));
+        clients =
+                new SimScheduler(
+                        new SimProcess(
+                                world, new ProcessId(new NodeId(1_000), 1), new UUID(0, 0), 0));
         addSite("home", mutant);
         Site remote = addSite("remote", mutant);
         // Its own volumes must not have the names of the copies.
-        remote.state().volumes().values().forEach(volume -> remote.cluster().submit(new VolumeCommand.RenameVolume(volume.id(), volume.name(), "own-" + volume.name())));
+        remote.state()
+                .volumes()
+                .values()
+                .forEach(volume ->
+                        remote.cluster()
+                                .submit(
+                                        new VolumeCommand.RenameVolume(
+                                                volume.id(),
+                                                volume.name(),
+                                                "own-" + volume.name())));
         operator = new Operator(sites.getFirst(), remote, clients, random.split(), invariants);
     }
 
@@ -66,19 +78,36 @@ public final class ControlRun {
         Set<FaultKind> faults = EnumSet.copyOf(drawn.faults().kinds());
         faults.remove(FaultKind.FLIP_BITS);
         long gapNanos = random.pick(List.of(5, 10, 20)) * SimWorld.SECOND;
-Options options = drawn.on(3, 3, 2, 2).under(Options.Load.idle())
-                .with(new FaultInjector.Settings(faults, gapNanos / 10, gapNanos, 4 * SimWorld.SECOND))
-                .with(drawn.log().with(mutant == null ? ControlFlaw.NONE : mutant.flaw()));
-        var program = new ControlProgram(world.seed(), objects,
-                scheduler -> (_, _, token) -> new SimPeerClient(scheduler, sites.get(1 - index), () -> isLinkUp, token), mutant);
-        var site = new Site(name, new SimulatedCluster(world, index + 1, options, program), program);
+        Options options =
+                drawn.on(3, 3, 2, 2)
+                        .under(Options.Load.idle())
+                        .with(
+                                new FaultInjector.Settings(
+                                        faults, gapNanos / 10, gapNanos, 4 * SimWorld.SECOND))
+                        .with(drawn.log().with(mutant == null ? ControlFlaw.NONE : mutant.flaw()));
+        var program =
+                new ControlProgram(
+                        world.seed(),
+                        objects,
+                        scheduler ->
+                                (_, _, token) ->
+                                        new SimPeerClient(
+                                                scheduler,
+                                                sites.get(1 - index),
+                                                () -> isLinkUp,
+                                                token),
+                        mutant);
+        var site =
+                new Site(name, new SimulatedCluster(world, index + 1, options, program), program);
         site.cluster().log().observe(state -> invariants.onState(site, state));
         sites.add(site);
         return site;
     }
 
     /** Empty unless the run is traced. */
-    public List<String> trace() { return world.traceLines(); }
+    public List<String> trace() {
+        return world.traceLines();
+    }
 
     /**
      * @throws Violation if an invariant does not hold, or a phase does not end
@@ -87,13 +116,14 @@ Options options = drawn.on(3, 3, 2, 2).under(Options.Load.idle())
         phase("the setup", operator::setUp);
         var host = new BlockClient("writer", clients);
         var tenant = new Tenant(sites.getFirst(), clients, random.split());
-        List<CompletableFuture<Boolean>> workloads = List.of(
-                repeat(200 * SimWorld.MILLI, () -> write(host)),
-                repeat(3 * SimWorld.SECOND, operator::step),
-                repeat(300 * SimWorld.MILLI, operator::checkArrivals),
-                repeat(SimWorld.SECOND, tenant::step),
-                repeat(SimWorld.SECOND, tenant::step),
-                repeat(8 * SimWorld.SECOND, this::disturb));
+        List<CompletableFuture<Boolean>> workloads =
+                List.of(
+                        repeat(200 * SimWorld.MILLI, () -> write(host)),
+                        repeat(3 * SimWorld.SECOND, operator::step),
+                        repeat(300 * SimWorld.MILLI, operator::checkArrivals),
+                        repeat(SimWorld.SECOND, tenant::step),
+                        repeat(SimWorld.SECOND, tenant::step),
+                        repeat(8 * SimWorld.SECOND, this::disturb));
         sites.forEach(site -> site.cluster().faults().start());
         world.runFor(FAULT_NANOS);
         heal();
@@ -102,15 +132,22 @@ Options options = drawn.on(3, 3, 2, 2).under(Options.Load.idle())
         int writes = history.acknowledged();
         phase("the failback", operator::failBack);
         phase("the schedule", operator::endSchedule);
-        phase("the mirror", () -> {
-            while (!operator.isMirrored(writes)) { clients.pause(SimWorld.SECOND); }
-            operator.checkArrivals();
-        });
+        phase(
+                "the mirror",
+                () -> {
+                    while (!operator.isMirrored(writes)) {
+                        clients.pause(SimWorld.SECOND);
+                    }
+                    operator.checkArrivals();
+                });
         phase("the restores", () -> operator.restoreAll(writes));
         phase("the deletions", operator::tearDown);
         for (Site site : sites) {
-            if (!world.runUntil(() -> ControlInvariants.leftovers(site.state()).isEmpty(), CLEANUP_NANOS_MAX)) {
-                throw new Violation(ControlInvariants.LEFTOVER, site + " keeps " + ControlInvariants.leftovers(site.state()));
+            if (!world.runUntil(
+                    () -> ControlInvariants.leftovers(site.state()).isEmpty(), CLEANUP_NANOS_MAX)) {
+                throw new Violation(
+                        ControlInvariants.LEFTOVER,
+                        site + " keeps " + ControlInvariants.leftovers(site.state()));
             }
         }
         return new Statistics(writes, operator.checkedBackups(), operator.checkedPoints());
@@ -118,20 +155,32 @@ Options options = drawn.on(3, 3, 2, 2).under(Options.Load.idle())
 
     private void phase(String name, Runnable work) {
         world.trace("--- %s", name);
-        if (!world.runUntil(start(name, work)::isDone, PHASE_NANOS_MAX)) { throw new Violation("liveness", name + " did not end"); }
+        if (!world.runUntil(start(name, work)::isDone, PHASE_NANOS_MAX)) {
+            throw new Violation("liveness", name + " did not end");
+        }
     }
 
     /** A failure of the work ends the run. */
     private CompletableFuture<Boolean> start(String name, Runnable work) {
         var done = new CompletableFuture<Boolean>();
-        clients.start(name, () -> { work.run(); done.complete(true); });
+        clients.start(
+                name,
+                () -> {
+                    work.run();
+                    done.complete(true);
+                });
         return done;
     }
 
     private CompletableFuture<Boolean> repeat(long pauseNanosMax, Runnable step) {
-        return start("a workload", () -> {
-            while (!isHealed) { step.run(); clients.pause(random.between(0, pauseNanosMax)); }
-        });
+        return start(
+                "a workload",
+                () -> {
+                    while (!isHealed) {
+                        step.run();
+                        clients.pause(random.between(0, pauseNanosMax));
+                    }
+                });
     }
 
     /** Repeats a write until the mirror's source has acknowledged it. */

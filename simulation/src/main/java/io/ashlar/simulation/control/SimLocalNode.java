@@ -33,91 +33,155 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** A simulated node as the control plane sees it. It has what volumes, backups and mirrors use. */
-record SimLocalNode(SimProcess process, SimMetadata metadata, NodeProgram.Running program, ReplicationNode groups, VolumeService volumes, ImportWriter importWriter) implements LocalNode {
-    private static UnsupportedOperationException notSimulated() { return new UnsupportedOperationException("not simulated"); }
+record SimLocalNode(
+        SimProcess process,
+        SimMetadata metadata,
+        NodeProgram.Running program,
+        ReplicationNode groups,
+        VolumeService volumes,
+        ImportWriter importWriter)
+        implements LocalNode {
+    private static UnsupportedOperationException notSimulated() {
+        return new UnsupportedOperationException("not simulated");
+    }
 
-@Override
-public ProcessId self() { return process.id(); }
+    @Override
+    public ProcessId self() {
+        return process.id();
+    }
 
-@Override
-public boolean isReady() { return volumes.isReady(); }
+    @Override
+    public boolean isReady() {
+        return volumes.isReady();
+    }
 
-@Override
-public List<String> stalled() { return List.of(); }
+    @Override
+    public List<String> stalled() {
+        return List.of();
+    }
 
-@Override
-public Set<NodeId> voters() { return Set.copyOf(metadata.voters()); }
+    @Override
+    public Set<NodeId> voters() {
+        return Set.copyOf(metadata.voters());
+    }
 
-@Override
-public boolean canVote() { return true; }
+    @Override
+    public boolean canVote() {
+        return true;
+    }
 
-@Override
-public List<LocalDevice> devices() { return List.of(); }
+    @Override
+    public List<LocalDevice> devices() {
+        return List.of();
+    }
 
-@Override
-public boolean hasHeartbeat(ProcessId other, Duration within) { return groups.isReachable(other); }
+    @Override
+    public boolean hasHeartbeat(ProcessId other, Duration within) {
+        return groups.isReachable(other);
+    }
 
-@Override
-public Links links() { return program.links(); }
+    @Override
+    public Links links() {
+        return program.links();
+    }
 
-@Override
-public List<LinkStatus> dataLinks() { return List.of(); }
+    @Override
+    public List<LinkStatus> dataLinks() {
+        return List.of();
+    }
 
-@Override
-public List<ScrubStatus> scrubs() { return groups.scrubs(); }
+    @Override
+    public List<ScrubStatus> scrubs() {
+        return groups.scrubs();
+    }
 
-@Override
-public VolumeMoves moves() { return program.moves().orElseThrow(); }
+    @Override
+    public VolumeMoves moves() {
+        return program.moves().orElseThrow();
+    }
 
-@Override
-public VolumeSnapshots snapshots() { return program.snapshots().orElseThrow(); }
+    @Override
+    public VolumeSnapshots snapshots() {
+        return program.snapshots().orElseThrow();
+    }
 
-@Override
-public HostFencing fencing() { return program.fencing().orElseThrow(); }
+    @Override
+    public HostFencing fencing() {
+        return program.fencing().orElseThrow();
+    }
 
-@Override
-public long clockNanos() { return process.clock().nanos(); }
+    @Override
+    public long clockNanos() {
+        return process.clock().nanos();
+    }
 
-@Override
-public LocalKeys keys() { return new LocalKeys(SimKeys.CLUSTER, Optional.empty()); }
+    @Override
+    public LocalKeys keys() {
+        return new LocalKeys(SimKeys.CLUSTER, Optional.empty());
+    }
 
-@Override
-public Optional<Schemas.Copying> copying() { return Optional.empty(); }
+    @Override
+    public Optional<Schemas.Copying> copying() {
+        return Optional.empty();
+    }
 
-@Override
-public List<Condition> conditions() { return List.of(); }
+    @Override
+    public List<Condition> conditions() {
+        return List.of();
+    }
 
-@Override
-public long term() { throw notSimulated(); }
+    @Override
+    public long term() {
+        throw notSimulated();
+    }
 
-@Override
-public CompletableFuture<Void> takeOut(NodeId node) { throw notSimulated(); }
+    @Override
+    public CompletableFuture<Void> takeOut(NodeId node) {
+        throw notSimulated();
+    }
 
-@Override
-public String targetName() { throw notSimulated(); }
+    @Override
+    public String targetName() {
+        throw notSimulated();
+    }
 
-@Override
-public String subsystemNqn() { throw notSimulated(); }
+    @Override
+    public String subsystemNqn() {
+        throw notSimulated();
+    }
 
-@Override
-public List<AssociationId> associations(HostProtocol protocol) { throw notSimulated(); }
+    @Override
+    public List<AssociationId> associations(HostProtocol protocol) {
+        throw notSimulated();
+    }
 
-@Override
-public List<ChunkDevice> replicaDevices() { throw notSimulated(); }
+    @Override
+    public List<ChunkDevice> replicaDevices() {
+        throw notSimulated();
+    }
 
-@Override
-public DeviceId replace(DeviceId failed) { throw notSimulated(); }
+    @Override
+    public DeviceId replace(DeviceId failed) {
+        throw notSimulated();
+    }
 
-@Override
-public int nearlyFullPercent() { throw notSimulated(); }
+    @Override
+    public int nearlyFullPercent() {
+        throw notSimulated();
+    }
 
-@Override
-public StageTimes groupStages() { throw notSimulated(); }
+    @Override
+    public StageTimes groupStages() {
+        throw notSimulated();
+    }
 
-@Override
-public Growth growth() { throw notSimulated(); }
+    @Override
+    public Growth growth() {
+        throw notSimulated();
+    }
 
-@Override
-public String metrics() { throw notSimulated(); }
-
+    @Override
+    public String metrics() {
+        throw notSimulated();
+    }
 }

@@ -19,24 +19,34 @@ final class SimObjects {
 
     private final NavigableMap<String, byte[]> objects = new TreeMap<>();
     private final SimRandom random;
-    
+
     private double failureChance;
 
-    SimObjects(SimRandom random) { this.random = random;  }
+    SimObjects(SimRandom random) {
+        this.random = random;
+    }
 
-    void failWith(double chance) { failureChance = chance; }
+    void failWith(double chance) {
+        failureChance = chance;
+    }
 
-    ObjectStore client(SimScheduler scheduler) { return new Client(scheduler); }
+    ObjectStore client(SimScheduler scheduler) {
+        return new Client(scheduler);
+    }
 
     private final class Client implements ObjectStore {
         private final SimScheduler scheduler;
 
-        Client(SimScheduler scheduler) { this.scheduler = scheduler; }
+        Client(SimScheduler scheduler) {
+            this.scheduler = scheduler;
+        }
 
         private <T> T request(Supplier<T> effect) {
             scheduler.pause(random.skewed(SimWorld.MILLI, LATENCY_NANOS_MAX));
             if (Thread.currentThread().isInterrupted() || random.chance(failureChance)) {
-                if (random.chance(0.5)) { effect.get(); }
+                if (random.chance(0.5)) {
+                    effect.get();
+                }
                 throw StorageException.unavailable("the repository does not answer", "try again");
             }
             return effect.get();
@@ -50,28 +60,44 @@ final class SimObjects {
 
         @Override
         public byte[] get(String name) {
-            return request(() -> Optional.ofNullable(objects.get(name))).orElseThrow(() -> StorageException.missing(name)).clone();
+            return request(() -> Optional.ofNullable(objects.get(name)))
+                    .orElseThrow(() -> StorageException.missing(name))
+                    .clone();
         }
 
         @Override
-        public byte[] get(String name, long offset, int length) { return Arrays.copyOfRange(get(name), (int) offset, (int) offset + length); }
+        public byte[] get(String name, long offset, int length) {
+            return Arrays.copyOfRange(get(name), (int) offset, (int) offset + length);
+        }
 
         @Override
         public OptionalLong size(String name) {
-            return request(() -> Stream.ofNullable(objects.get(name)).mapToLong(object -> object.length).findAny());
+            return request(() ->
+                    Stream.ofNullable(objects.get(name))
+                            .mapToLong(object -> object.length)
+                            .findAny());
         }
 
         @Override
         public List<Entry> list(String directory) {
-            return request(() -> objects.subMap(directory + "/", directory + "0").entrySet().stream()
-                    .map(object -> {
-                        String[] rest = object.getKey().substring(directory.length() + 1).split("/", 2);
-                        return new Entry(rest[0], rest.length > 1 ? 0 : object.getValue().length);
-                    }).distinct().toList());
+            return request(() ->
+                    objects.subMap(directory + "/", directory + "0").entrySet().stream()
+                            .map(object -> {
+                                String[] rest =
+                                        object.getKey()
+                                                .substring(directory.length() + 1)
+                                                .split("/", 2);
+                                return new Entry(
+                                        rest[0], rest.length > 1 ? 0 : object.getValue().length);
+                            })
+                            .distinct()
+                            .toList());
         }
 
         @Override
-        public void delete(String name) { request(() -> objects.keySet().remove(name)); }
+        public void delete(String name) {
+            request(() -> objects.keySet().remove(name));
+        }
 
         @Override
         public void close() {}

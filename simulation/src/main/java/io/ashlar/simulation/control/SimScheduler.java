@@ -45,7 +45,10 @@ final class SimScheduler implements Scheduler {
         @Override
         public void execute(Runnable resumption) {
             Thread caller = Thread.currentThread();
-            Check.invariant(caller.isVirtual() || caller.equals(worldThread), "%s resumes a simulated thread", caller);
+            Check.invariant(
+                    caller.isVirtual() || caller.equals(worldThread),
+                    "%s resumes a simulated thread",
+                    caller);
             process.after(random.between(0, RESUME_NANOS_MAX), resumption);
         }
 
@@ -55,31 +58,50 @@ final class SimScheduler implements Scheduler {
         }
     }
 
-    private static final class NeverDue extends CompletableFuture<Void> implements ScheduledFuture<Void> {
+    private static final class NeverDue extends CompletableFuture<Void>
+            implements ScheduledFuture<Void> {
         @Override
-        public long getDelay(TimeUnit unit) { return Long.MAX_VALUE; }
+        public long getDelay(TimeUnit unit) {
+            return Long.MAX_VALUE;
+        }
 
         @Override
-        public int compareTo(Delayed other) { return other instanceof NeverDue ? 0 : 1; }
+        public int compareTo(Delayed other) {
+            return other instanceof NeverDue ? 0 : 1;
+        }
     }
 
     @Override
-    public long nanos() { return process.clock().nanos(); }
+    public long nanos() {
+        return process.clock().nanos();
+    }
 
     @Override
-    public ThreadFactory platformThreads(String name) { return virtualThreads(name); }
+    public ThreadFactory platformThreads(String name) {
+        return virtualThreads(name);
+    }
 
     /** An uncaught exception ends the run. */
     @Override
     public ThreadFactory virtualThreads(String name) {
         try {
-            var constructor = Class.forName("java.lang.ThreadBuilders$VirtualThreadBuilder").getDeclaredConstructor(Executor.class);
+            var constructor =
+                    Class.forName("java.lang.ThreadBuilders$VirtualThreadBuilder")
+                            .getDeclaredConstructor(Executor.class);
             constructor.setAccessible(true);
-            return ((Thread.Builder) constructor.newInstance(carrier)).name(name)
-                    .uncaughtExceptionHandler((_, failure) -> process.world().after(0, () -> {
-                        if (failure instanceof Error error) { throw error; }
-throw new IllegalStateException(name + " failed", failure);
-                    }))
+            return ((Thread.Builder) constructor.newInstance(carrier))
+                    .name(name)
+                    .uncaughtExceptionHandler((_, failure) ->
+                            process.world()
+                                    .after(
+                                            0,
+                                            () -> {
+                                                if (failure instanceof Error error) {
+                                                    throw error;
+                                                }
+                                                throw new IllegalStateException(
+                                                        name + " failed", failure);
+                                            }))
                     .factory();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this JDK cannot schedule virtual threads", e);
@@ -89,28 +111,47 @@ throw new IllegalStateException(name + " failed", failure);
     /** Runs work on a new thread. */
     <T> CompletableFuture<T> submit(Callable<T> work) {
         var result = new CompletableFuture<T>();
-        start("request", () -> {
-            try { result.complete(work.call()); } catch (Exception e) { result.completeExceptionally(e); }
-        });
+        start(
+                "request",
+                () -> {
+                    try {
+                        result.complete(work.call());
+                    } catch (Exception e) {
+                        result.completeExceptionally(e);
+                    }
+                });
         return result;
     }
 
-    void start(String name, Runnable work) { virtualThreads(name).newThread(work).start(); }
-
-    @Override
-    public void sleep(long nanos) throws InterruptedException { await(new CompletableFuture<>(), nanos); }
-
-    /** Like {@link #sleep}, but an interrupt is kept for the next wait. */
-    void pause(long nanos) {
-        try { sleep(nanos); } catch (InterruptedException _) { Thread.currentThread().interrupt(); }
+    void start(String name, Runnable work) {
+        virtualThreads(name).newThread(work).start();
     }
 
     @Override
-    public <T> T get(Future<T> future, long timeoutNanos) throws InterruptedException, ExecutionException, TimeoutException {
-        if (!future.isDone()) {
-            await(future instanceof CompletableFuture<T> known ? known : submit(future::get), timeoutNanos);
+    public void sleep(long nanos) throws InterruptedException {
+        await(new CompletableFuture<>(), nanos);
+    }
+
+    /** Like {@link #sleep}, but an interrupt is kept for the next wait. */
+    void pause(long nanos) {
+        try {
+            sleep(nanos);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
-        if (!future.isDone()) { throw new TimeoutException(); }
+    }
+
+    @Override
+    public <T> T get(Future<T> future, long timeoutNanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        if (!future.isDone()) {
+            await(
+                    future instanceof CompletableFuture<T> known ? known : submit(future::get),
+                    timeoutNanos);
+        }
+        if (!future.isDone()) {
+            throw new TimeoutException();
+        }
         return future.get();
     }
 
@@ -118,6 +159,10 @@ throw new IllegalStateException(name + " failed", failure);
         var ended = new CountDownLatch(1);
         SimWorld.Event timer = process.after(timeoutNanos, ended::countDown);
         var _ = future.whenComplete((_, _) -> ended.countDown());
-        try { ended.await(); } finally { timer.cancel(); }
+        try {
+            ended.await();
+        } finally {
+            timer.cancel();
+        }
     }
 }

@@ -27,15 +27,24 @@ final class Site {
     private final SimRandom random;
 
     Site(String name, SimulatedCluster cluster, ControlProgram program) {
-        this.name = name; this.cluster = cluster; this.program = program; this.random = cluster.world().random().split();
+        this.name = name;
+        this.cluster = cluster;
+        this.program = program;
+        this.random = cluster.world().random().split();
     }
 
-    SimulatedCluster cluster() { return cluster; }
+    SimulatedCluster cluster() {
+        return cluster;
+    }
 
     /** The newest state, which perhaps no node has seen yet. */
-    ControlState state() { return cluster.newest(); }
+    ControlState state() {
+        return cluster.newest();
+    }
 
-    ControlProgram.Node anyNode() { return random.pick(program.nodes()); }
+    ControlProgram.Node anyNode() {
+        return random.pick(program.nodes());
+    }
 
     /**
      * Sends a request to a random node.
@@ -47,7 +56,9 @@ final class Site {
         caller.pause(random.skewed(SimWorld.MILLI, LATENCY_NANOS_MAX));
         try {
             if (node.local().process().isAlive()) {
-                return caller.get(node.scheduler().submit(() -> request.apply(node.operations())), TIMEOUT_NANOS);
+                return caller.get(
+                        node.scheduler().submit(() -> request.apply(node.operations())),
+                        TIMEOUT_NANOS);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -56,11 +67,14 @@ final class Site {
         } catch (ExecutionException e) {
             throw switch (e.getCause()) {
                 case ControlException refusal -> refusal;
-                case StorageException failure -> ControlException.unavailable("repository", String.valueOf(failure.getMessage()), "try again");
+                case StorageException failure ->
+                        ControlException.unavailable(
+                                "repository", String.valueOf(failure.getMessage()), "try again");
                 case null, default -> new IllegalStateException("an internal error", e);
             };
         }
-        throw ControlException.unavailable(PeerClient.UNREACHABLE, "site " + name + " does not answer", "try again");
+        throw ControlException.unavailable(
+                PeerClient.UNREACHABLE, "site " + name + " does not answer", "try again");
     }
 
     /** Like {@link #call}, but empty after a failure. */
@@ -76,13 +90,25 @@ final class Site {
     }
 
     /** Repeats a request until the state shows its effect. */
-    void ensure(SimScheduler caller, String what, Predicate<ControlState> isDone, Consumer<Operations> request) {
+    void ensure(
+            SimScheduler caller,
+            String what,
+            Predicate<ControlState> isDone,
+            Consumer<Operations> request) {
         while (!isDone.test(state())) {
-            attempt(caller, what, operations -> { request.accept(operations); return true; });
+            attempt(
+                    caller,
+                    what,
+                    operations -> {
+                        request.accept(operations);
+                        return true;
+                    });
             caller.pause(RETRY_NANOS);
         }
     }
 
     @Override
-    public String toString() { return "site " + name; }
+    public String toString() {
+        return "site " + name;
+    }
 }

@@ -20,9 +20,16 @@ final class Tenant {
     private final SimScheduler scheduler;
     private final SimRandom random;
 
-    Tenant(Site site, SimScheduler scheduler, SimRandom random) { this.site = site; this.scheduler = scheduler; this.random = random; }
+    Tenant(Site site, SimScheduler scheduler, SimRandom random) {
+        this.site = site;
+        this.scheduler = scheduler;
+        this.random = random;
+    }
 
-    static Schemas.CreateProject project() { return new Schemas.CreateProject(PROJECT, new Schemas.Quotas(BYTES_MAX, VOLUMES_MAX, SNAPSHOTS_MAX, null)); }
+    static Schemas.CreateProject project() {
+        return new Schemas.CreateProject(
+                PROJECT, new Schemas.Quotas(BYTES_MAX, VOLUMES_MAX, SNAPSHOTS_MAX, null));
+    }
 
     /** Sends one random request. */
     void step() {
@@ -32,21 +39,80 @@ final class Tenant {
         long bytes = UNIT_BYTES * (1 + random.nextInt(3));
         boolean isNow = random.chance(0.7);
         switch (random.nextInt(9)) {
-            case 0 -> send("create " + volume, api -> api.volumes.create(new Schemas.CreateVolume(volume, null, bytes, "pool", (int) UNIT_BYTES, null, null, null, null, null, null, null)));
-            case 1 -> send("resize " + volume, api -> api.volumes.resize(volume, new Schemas.ResizeVolume(null, 2 * bytes, null, null)));
-            case 2 -> send("snapshot " + volume, api -> api.snapshots.createOrFind(new Schemas.CreateSnapshot(List.of(volume), snapshot, null, null)));
-            case 3, 4 -> send("clone and flatten " + volume, api -> {
-                api.clones.clone(volume, null, new Schemas.CloneVolume(other, null, null, null, null, null, null));
-                long job = api.jobs.start(new Schemas.StartJob("FLATTEN", null, other, null, null)).id();
-                if (isNow) { api.jobs.change(Long.toString(job), JobCommand.ChangeJob.Wish.PAUSE); }
-            });
-            case 5 -> send("delete a snapshot of " + volume, api -> api.snapshots.delete(volume, snapshot, isNow));
-            case 6 -> send("restore " + volume, api -> api.trash.restore(volume, new Schemas.RestoreVolume(null)));
+            case 0 ->
+                    send(
+                            "create " + volume,
+                            api ->
+                                    api.volumes.create(
+                                            new Schemas.CreateVolume(
+                                                    volume,
+                                                    null,
+                                                    bytes,
+                                                    "pool",
+                                                    (int) UNIT_BYTES,
+                                                    null,
+                                                    null,
+                                                    null,
+                                                    null,
+                                                    null,
+                                                    null,
+                                                    null)));
+            case 1 ->
+                    send(
+                            "resize " + volume,
+                            api ->
+                                    api.volumes.resize(
+                                            volume,
+                                            new Schemas.ResizeVolume(null, 2 * bytes, null, null)));
+            case 2 ->
+                    send(
+                            "snapshot " + volume,
+                            api ->
+                                    api.snapshots.createOrFind(
+                                            new Schemas.CreateSnapshot(
+                                                    List.of(volume), snapshot, null, null)));
+            case 3, 4 ->
+                    send(
+                            "clone and flatten " + volume,
+                            api -> {
+                                api.clones.clone(
+                                        volume,
+                                        null,
+                                        new Schemas.CloneVolume(
+                                                other, null, null, null, null, null, null));
+                                long job =
+                                        api.jobs
+                                                .start(
+                                                        new Schemas.StartJob(
+                                                                "FLATTEN", null, other, null, null))
+                                                .id();
+                                if (isNow) {
+                                    api.jobs.change(
+                                            Long.toString(job), JobCommand.ChangeJob.Wish.PAUSE);
+                                }
+                            });
+            case 5 ->
+                    send(
+                            "delete a snapshot of " + volume,
+                            api -> api.snapshots.delete(volume, snapshot, isNow));
+            case 6 ->
+                    send(
+                            "restore " + volume,
+                            api -> api.trash.restore(volume, new Schemas.RestoreVolume(null)));
             default -> send("delete " + volume, api -> api.volumes.delete(volume, isNow));
         }
     }
 
     private void send(String what, Consumer<Operations> request) {
-        site.attempt(scheduler, what, api -> ProjectContext.call(PROJECT, () -> { request.accept(api); return true; }));
+        site.attempt(
+                scheduler,
+                what,
+                api ->
+                        ProjectContext.call(
+                                PROJECT,
+                                () -> {
+                                    request.accept(api);
+                                    return true;
+                                }));
     }
 }

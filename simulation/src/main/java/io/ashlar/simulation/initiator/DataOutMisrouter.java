@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The mutant of {@link io.ashlar.iscsi.rules.SessionRules.Rule#TASK_TAG}: routes solicited Data-Out PDUs
- * to the newest task that expects data at their offset, regardless of their tags.
+ * The mutant of {@link io.ashlar.iscsi.rules.SessionRules.Rule#TASK_TAG}: routes solicited Data-Out
+ * PDUs to the newest task that expects data at their offset, regardless of their tags.
  */
 final class DataOutMisrouter {
     private static final int OPCODE_MASK = 0x3F;

@@ -326,9 +326,7 @@ public final class CloneWorkload {
                         owner,
                         -1);
         var creation = names % 2 == 0 ? plain.encrypted(SimKeys.VOLUME) : plain;
-        return isCached && random.chance(0.8)
-                ? creation.with(Durability.REPLICATED)
-                : creation;
+        return isCached && random.chance(0.8) ? creation.with(Durability.REPLICATED) : creation;
     }
 
     /**
@@ -394,7 +392,8 @@ public final class CloneWorkload {
             return;
         }
         long layer = random.pick(List.copyOf(volume.snapshots.keySet()));
-        if (isApplied(new SnapshotCommand.RollBack(volume.id, before.accessEpoch(), layer, name(), 0))) {
+        if (isApplied(
+                new SnapshotCommand.RollBack(volume.id, before.accessEpoch(), layer, name(), 0))) {
             volume.snapshots.put(before.layer(), volume.values);
             restore(volume, layer);
         }
@@ -403,7 +402,8 @@ public final class CloneWorkload {
     private void revert(ModelVolume volume) {
         if (!volume.snapshots.isEmpty()) {
             long layer = random.pick(List.copyOf(volume.snapshots.keySet()));
-            if (isApplied(new SnapshotCommand.Revert(volume.id, record(volume).accessEpoch(), layer))) {
+            if (isApplied(
+                    new SnapshotCommand.Revert(volume.id, record(volume).accessEpoch(), layer))) {
                 restore(volume, layer);
             }
         }
@@ -444,7 +444,9 @@ public final class CloneWorkload {
 
     private void format(ModelVolume volume) {
         VolumeRecord before = record(volume);
-        if (isApplied(new SnapshotCommand.FormatVolume(volume.id, before.accessEpoch(), before.layer()))) {
+        if (isApplied(
+                new SnapshotCommand.FormatVolume(
+                        volume.id, before.accessEpoch(), before.layer()))) {
             volume.values = new long[volume.values.length];
         }
     }
@@ -554,7 +556,8 @@ public final class CloneWorkload {
 
     private void deferDeletion(ModelVolume volume) {
         if (isApplied(
-                new VolumeCommand.DeferVolumeDeletion(volume.id, record(volume).accessEpoch(), 0))) {
+                new VolumeCommand.DeferVolumeDeletion(
+                        volume.id, record(volume).accessEpoch(), 0))) {
             volume.isDeleted = true;
             forgetIfGone(volume);
         }
@@ -570,7 +573,8 @@ public final class CloneWorkload {
     private boolean purgeDeleted() {
         boolean isAnyPurged = false;
         for (VolumeRecord each : ground.newest().volumes().values()) {
-            isAnyPurged |= each.isDeleted() && isApplied(new VolumeCommand.PurgeVolume(each.id(), 0));
+            isAnyPurged |=
+                    each.isDeleted() && isApplied(new VolumeCommand.PurgeVolume(each.id(), 0));
         }
         return isAnyPurged;
     }

@@ -281,7 +281,8 @@ final class ModelRequests {
         long epoch = record(volume).accessEpoch();
         if (tools == null
                 || !(ground.submit(
-                                new VolumeCommand.TakeOwnership(volume.id, epoch, tools.process().id()))
+                                new VolumeCommand.TakeOwnership(
+                                        volume.id, epoch, tools.process().id()))
                         instanceof Outcome.Applied)) {
             world.after(LOOK_NANOS, () -> shutOut(volume));
             return;

@@ -148,7 +148,8 @@ public final class PoolChanger {
         if (record != null) {
             for (CopyPointRecord point : record.layers().copyPoints().values()) {
                 submit.apply(
-                        new SnapshotCommand.EndCopyPoint(volume, point.contents().layer(), point.isOver()));
+                        new SnapshotCommand.EndCopyPoint(
+                                volume, point.contents().layer(), point.isOver()));
             }
         }
     }

@@ -137,7 +137,8 @@ public enum ControlFlaw {
                 return ControlStateMachine.apply(
                         JobFlaws.running(state, job),
                         index,
-                        new JobCommand.AdvanceJob(id, job.index(), wanted, done, total, note, stamp));
+                        new JobCommand.AdvanceJob(
+                                id, job.index(), wanted, done, total, note, stamp));
             }
             return ControlStateMachine.apply(state, index, command);
         }
@@ -190,7 +191,9 @@ public enum ControlFlaw {
         @Override
         Result apply(ControlState state, long index, Command command) {
             return ControlStateMachine.apply(
-                    command instanceof ClusterCommand.CreatePool ? JobFlaws.forgettingPools(state) : state,
+                    command instanceof ClusterCommand.CreatePool
+                            ? JobFlaws.forgettingPools(state)
+                            : state,
                     index,
                     command);
         }
@@ -250,10 +253,21 @@ public enum ControlFlaw {
     QUOTAS_IGNORED {
         @Override
         Result apply(ControlState state, long index, Command command) {
-            if (command instanceof ProjectCommand.InProject(var project, _) && state.projects().all().get(project) instanceof Projects.Project known) { long any = ProjectAmounts.UNLIMITED;
-                var unlimited = new ProjectCommand.SetQuotas(project, new ProjectAmounts(any, any, any, any));
-                Result result = NONE.apply(NONE.apply(state, index, unlimited).state(), index, command);
-                return new Result(NONE.apply(result.state(), index, new ProjectCommand.SetQuotas(project, known.quotas())).state(), result.outcome());
+            if (command instanceof ProjectCommand.InProject(var project, _)
+                    && state.projects().all().get(project) instanceof Projects.Project known) {
+                long any = ProjectAmounts.UNLIMITED;
+                var unlimited =
+                        new ProjectCommand.SetQuotas(
+                                project, new ProjectAmounts(any, any, any, any));
+                Result result =
+                        NONE.apply(NONE.apply(state, index, unlimited).state(), index, command);
+                return new Result(
+                        NONE.apply(
+                                        result.state(),
+                                        index,
+                                        new ProjectCommand.SetQuotas(project, known.quotas()))
+                                .state(),
+                        result.outcome());
             }
             return NONE.apply(state, index, command);
         }
@@ -264,7 +278,9 @@ public enum ControlFlaw {
         @Override
         Result apply(ControlState state, long index, Command command) {
             Result result = NONE.apply(state, index, command);
-            return command instanceof SnapshotCommand.DeferSnapshotDeletion ? new Result(state.at(index), result.outcome()) : result;
+            return command instanceof SnapshotCommand.DeferSnapshotDeletion
+                    ? new Result(state.at(index), result.outcome())
+                    : result;
         }
     },
 
@@ -273,7 +289,9 @@ public enum ControlFlaw {
         @Override
         Result apply(ControlState state, long index, Command command) {
             Result result = NONE.apply(state, index, command);
-            return result.state().volumes().size() < state.volumes().size() ? new Result(result.state().withJobs(state.jobs()), result.outcome()) : result;
+            return result.state().volumes().size() < state.volumes().size()
+                    ? new Result(result.state().withJobs(state.jobs()), result.outcome())
+                    : result;
         }
     },
 

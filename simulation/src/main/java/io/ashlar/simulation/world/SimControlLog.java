@@ -339,8 +339,7 @@ public final class SimControlLog {
 
     private void append(Command command) {
         ControlState before = states.getLast();
-        Result result =
-                settings.flaw.apply(before, before.index() + 1, command);
+        Result result = settings.flaw.apply(before, before.index() + 1, command);
         world.trace("log: %d %s -> %s", result.state().index(), command, result.outcome());
         add(result.state(), result.outcome());
     }

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The runs use one thread: simulated threads of two worlds must not contend for a logger's lock. */
+/**
+ * The runs use one thread: simulated threads of two worlds must not contend for a logger's lock.
+ */
 final class ControlRunTest {
     private static final int SEEDS_DEFAULT = 6;
     private static final int MUTANT_SEEDS_MAX = 60;
@@ -29,15 +31,21 @@ final class ControlRunTest {
             System.out.println(execute(only));
             return;
         }
-        for (long seed = 1; seed <= Long.getLong("sim.controlSeeds", SEEDS_DEFAULT); seed++) { runs.add(execute(seed)); }
+        for (long seed = 1; seed <= Long.getLong("sim.controlSeeds", SEEDS_DEFAULT); seed++) {
+            runs.add(execute(seed));
+        }
         var clock = new BootTimeClock();
         long endNanos = clock.nanos() + Seeds.seconds() * 1_000_000_000L;
-        while (clock.nanos() < endNanos) { runs.add(execute(Seeds.fresh(0).seed())); }
+        while (clock.nanos() < endNanos) {
+            runs.add(execute(Seeds.fresh(0).seed()));
+        }
 
         int writes = runs.stream().mapToInt(ControlRun.Statistics::writes).sum();
         int backups = runs.stream().mapToInt(ControlRun.Statistics::backups).sum();
         int points = runs.stream().mapToInt(ControlRun.Statistics::points).sum();
-        System.out.printf("control: %d runs, %d writes, %d backups and %d points checked%n", runs.size(), writes, backups, points);
+        System.out.printf(
+                "control: %d runs, %d writes, %d backups and %d points checked%n",
+                runs.size(), writes, backups, points);
         assertThat(writes).isGreaterThanOrEqualTo(20 * runs.size());
         assertThat(backups).isGreaterThanOrEqualTo(2 * runs.size());
         assertThat(points).isGreaterThanOrEqualTo(2 * runs.size());
@@ -52,7 +60,12 @@ final class ControlRunTest {
         } finally {
             if (!run.trace().isEmpty()) {
                 Path directory = Files.createDirectories(Path.of("target", "simulation"));
-                System.out.println("trace in " + Files.write(directory.resolve("control-" + seed + ".trace"), run.trace()).toAbsolutePath());
+                System.out.println(
+                        "trace in "
+                                + Files.write(
+                                                directory.resolve("control-" + seed + ".trace"),
+                                                run.trace())
+                                        .toAbsolutePath());
             }
         }
     }
@@ -73,7 +86,11 @@ final class ControlRunTest {
     @EnumSource
     @Tag("mutants")
     void everyMutantIsCaught(ControlMutant mutant) {
-        long seed = LongStream.rangeClosed(1, MUTANT_SEEDS_MAX).filter(each -> isCaught(mutant, each)).findFirst().orElse(0);
+        long seed =
+                LongStream.rangeClosed(1, MUTANT_SEEDS_MAX)
+                        .filter(each -> isCaught(mutant, each))
+                        .findFirst()
+                        .orElse(0);
         System.out.printf("%-22s %3d seeds%n", mutant, seed);
         assertThat(seed).as("the first seed that violates " + mutant.invariant()).isPositive();
     }

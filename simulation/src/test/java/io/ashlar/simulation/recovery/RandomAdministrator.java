@@ -136,13 +136,16 @@ final class RandomAdministrator {
             case CREATE -> volumes.size() < VOLUMES_MAX && create();
             case CLONE -> snapshot != null && volumes.size() < VOLUMES_MAX && clone(id, snapshot);
             case DELETE ->
-                    applies(new VolumeCommand.DeleteVolume(id, epoch)) && volumes.remove(id) != null;
+                    applies(new VolumeCommand.DeleteVolume(id, epoch))
+                            && volumes.remove(id) != null;
             case SNAPSHOT ->
                     freezes(
                             volume,
-                            SnapshotCommand.TakeSnapshots.at(new TreeMap<>(Map.of(id, epoch)), name(), 0));
+                            SnapshotCommand.TakeSnapshots.at(
+                                    new TreeMap<>(Map.of(id, epoch)), name(), 0));
             case DELETE_SNAPSHOT ->
-                    snapshot != null && applies(new SnapshotCommand.DeleteSnapshot(id, snapshot.layer()));
+                    snapshot != null
+                            && applies(new SnapshotCommand.DeleteSnapshot(id, snapshot.layer()));
             case ROLL_BACK -> snapshot != null && rollBack(volume, snapshot, model);
             case GROW ->
                     applies(
@@ -168,7 +171,8 @@ final class RandomAdministrator {
         long bytes = volume.bytes() - CHUNK_BYTES + offsetOf(last);
         write(id, model, last - 1);
         if (!applies(
-                new VolumeCommand.ShrinkVolume(id, volume.accessEpoch(), volume.bytes(), bytes, "", 0))) {
+                new VolumeCommand.ShrinkVolume(
+                        id, volume.accessEpoch(), volume.bytes(), bytes, "", 0))) {
             return false;
         }
         model.slots.remove(last);
@@ -226,7 +230,8 @@ final class RandomAdministrator {
 
     private boolean clone(VolumeId source, SnapshotRecord snapshot) {
         return add(
-                new SnapshotCommand.CloneVolume(name(), source, snapshot.layer(), cluster.anyProcess(), -1),
+                new SnapshotCommand.CloneVolume(
+                        name(), source, snapshot.layer(), cluster.anyProcess(), -1),
                 Action.CLONE,
                 volumes.get(source).snapshots.get(snapshot.layer()));
     }
@@ -247,7 +252,8 @@ final class RandomAdministrator {
     private boolean rollBack(VolumeRecord volume, SnapshotRecord to, Model model) {
         if (!freezes(
                 volume,
-                new SnapshotCommand.RollBack(volume.id(), volume.accessEpoch(), to.layer(), name(), 0))) {
+                new SnapshotCommand.RollBack(
+                        volume.id(), volume.accessEpoch(), to.layer(), name(), 0))) {
             return false;
         }
         model.slots = new TreeMap<>(model.snapshots.get(to.layer()));

@@ -36,10 +36,17 @@ public record JsonApi(ApiClient client, String base, Map<String, String> headers
      */
     public JsonNode send(String method, String path, Object body)
             throws IOException, InterruptedException {
-        var request = new Request(method, path, body, TIMEOUT); headers.forEach(request::header);
-Response response = client.send(URI.create(base), request); if (!response.isSuccess()) {
+        var request = new Request(method, path, body, TIMEOUT);
+        headers.forEach(request::header);
+        Response response = client.send(URI.create(base), request);
+        if (!response.isSuccess()) {
             throw new IOException(
-                    "%s %s: %d %s".formatted(method, path, response.status(), new String(response.body(), StandardCharsets.UTF_8)));
+                    "%s %s: %d %s"
+                            .formatted(
+                                    method,
+                                    path,
+                                    response.status(),
+                                    new String(response.body(), StandardCharsets.UTF_8)));
         }
         return JsonMapper.shared().readTree(response.body());
     }

@@ -48,7 +48,8 @@ public final class NodeApi {
         try {
             return new NodeApi(
                     base,
-                    TlsContexts.trusting(login.path("ca").asString().getBytes(StandardCharsets.US_ASCII)),
+                    TlsContexts.trusting(
+                            login.path("ca").asString().getBytes(StandardCharsets.US_ASCII)),
                     login.path("token").asString());
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException(loginFile + " has no CA", e);
@@ -186,17 +187,31 @@ public final class NodeApi {
 
     /** The body of a binary response; empty if it has none. */
     byte[] bytes(String path) throws IOException, InterruptedException {
- return body(send("GET", path, null)); }
+        return body(send("GET", path, null));
+    }
 
- private String text(String method, String path, JsonNode body) throws IOException, InterruptedException {
-  Response response = send(method, path, body);
-  Seen.note(method + " " + response.uri(), new String(response.body(), StandardCharsets.UTF_8));
-  return new String(body(response), StandardCharsets.UTF_8); }
+    private String text(String method, String path, JsonNode body)
+            throws IOException, InterruptedException {
+        Response response = send(method, path, body);
+        Seen.note(
+                method + " " + response.uri(), new String(response.body(), StandardCharsets.UTF_8));
+        return new String(body(response), StandardCharsets.UTF_8);
+    }
 
- private Response send(String method, String path, JsonNode body) throws IOException, InterruptedException {
-  return client.send(base, new Request(method, path, body, TIMEOUT).token(token)); }
+    private Response send(String method, String path, JsonNode body)
+            throws IOException, InterruptedException {
+        return client.send(base, new Request(method, path, body, TIMEOUT).token(token));
+    }
 
- private static byte[] body(Response response) throws IOException {
-  if (!response.isSuccess()) { throw new IOException("%s answered %d: %s".formatted(response.uri(), response.status(), new String(response.body(), StandardCharsets.UTF_8))); }
-  return response.body(); }
+    private static byte[] body(Response response) throws IOException {
+        if (!response.isSuccess()) {
+            throw new IOException(
+                    "%s answered %d: %s"
+                            .formatted(
+                                    response.uri(),
+                                    response.status(),
+                                    new String(response.body(), StandardCharsets.UTF_8)));
+        }
+        return response.body();
+    }
 }

@@ -71,7 +71,8 @@ public final class SecureCluster implements AutoCloseable {
 
     public JsonApi api(int node, String token) throws IOException, GeneralSecurityException {
         return new JsonApi(
-                new ApiClient(TlsContexts.trusting(Files.readAllBytes(caFile())), Duration.ofSeconds(30)),
+                new ApiClient(
+                        TlsContexts.trusting(Files.readAllBytes(caFile())), Duration.ofSeconds(30)),
                 nodes.apiUrl(node).replace("http:", "https:") + "/v1",
                 Map.of("Authorization", "Bearer " + token));
     }

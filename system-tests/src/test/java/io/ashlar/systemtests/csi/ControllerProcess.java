@@ -21,13 +21,28 @@ public final class ControllerProcess implements AutoCloseable {
     public ControllerProcess(Path directory, String name, List<String> nodes) throws IOException {
         // A socket's path has at most 107 bytes, which the build directory may exceed.
         socket = Files.createTempDirectory("csi").resolve("csi.sock");
-        List<String> command = Driver.java("-cp", Driver.JARS + "/*", Driver.MAIN, "controller", "--endpoint=unix://" + socket,
-                "--api=" + String.join(",", nodes), "--ca-file=" + directory.resolve("ca.crt"), "--token-file=" + directory.resolve("token"));
-        process = Program.start(Map.of(), command, directory.resolve(name + ".out"), directory.resolve(name + ".log"));
+        List<String> command =
+                Driver.java(
+                        "-cp",
+                        Driver.JARS + "/*",
+                        Driver.MAIN,
+                        "controller",
+                        "--endpoint=unix://" + socket,
+                        "--api=" + String.join(",", nodes),
+                        "--ca-file=" + directory.resolve("ca.crt"),
+                        "--token-file=" + directory.resolve("token"));
+        process =
+                Program.start(
+                        Map.of(),
+                        command,
+                        directory.resolve(name + ".out"),
+                        directory.resolve(name + ".log"));
         channel = UnixSockets.connect(socket);
     }
 
-    public Sidecars sidecars() { return new Sidecars(channel); }
+    public Sidecars sidecars() {
+        return new Sidecars(channel);
+    }
 
     @Override
     public void close() throws IOException, InterruptedException {

@@ -74,7 +74,9 @@ final class Driver implements AutoCloseable {
     }
 
     Sidecars startController(String name) throws IOException {
-        var controller = new ControllerProcess(directory, name, Stream.of(1, 2, 3).map(cluster::address).toList());
+        var controller =
+                new ControllerProcess(
+                        directory, name, Stream.of(1, 2, 3).map(cluster::address).toList());
         started.add(controller);
         return controller.sidecars();
     }

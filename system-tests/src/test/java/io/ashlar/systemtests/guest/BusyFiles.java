@@ -175,7 +175,8 @@ public final class BusyFiles {
     }
 
     /** A copy that was made {@link #whileFrozen}: without its journal it has the same files. */
-    public void checkFrozenCopy(String copyUnit, String copy) throws IOException, InterruptedException {
+    public void checkFrozenCopy(String copyUnit, String copy)
+            throws IOException, InterruptedException {
         String script = READ.formatted(copyUnit, "ro,noload") + "diff /tmp/frozen.%s /tmp/found\n";
         guest.run(LONG, DISK + script.formatted(copy)).orThrow();
     }

@@ -145,7 +145,8 @@ public final class Fabric implements AutoCloseable {
     }
 
     /** Limits the sum of the nodes' traffic to one TCP port, until the result is closed. */
-    public AutoCloseable limit(int port, long bytesPerSecond) throws IOException, InterruptedException {
+    public AutoCloseable limit(int port, long bytesPerSecond)
+            throws IOException, InterruptedException {
         // The nodes' addresses are local, so they reach each other through the loopback device.
         tc("qdisc add dev lo root handle 1: htb");
         tc(

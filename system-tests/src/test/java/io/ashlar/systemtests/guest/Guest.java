@@ -146,7 +146,8 @@ public final class Guest implements AutoCloseable {
      *
      * @throws AssertionError if the guest has died
      */
-    public Program.Result run(Duration limit, String script) throws IOException, InterruptedException {
+    public Program.Result run(Duration limit, String script)
+            throws IOException, InterruptedException {
         String id = "r" + ++requests;
         String encoded =
                 Base64.getEncoder().encodeToString(script.getBytes(StandardCharsets.UTF_8));

@@ -91,7 +91,8 @@ public final class Initiators {
      * @param name of the session here
      * @param initiator its iSCSI name
      */
-    public void login(String name, String initiator, int node) throws IOException, InterruptedException {
+    public void login(String name, String initiator, int node)
+            throws IOException, InterruptedException {
         names.add(name);
         String script =
                 LOGIN_SCRIPT.formatted(
@@ -124,7 +125,8 @@ public final class Initiators {
     }
 
     /** Runs commands of the shell, each to its end, whatever the others do. */
-    public List<Program.Result> run(List<String> commands) throws IOException, InterruptedException {
+    public List<Program.Result> run(List<String> commands)
+            throws IOException, InterruptedException {
         return run(commands, -1);
     }
 

@@ -42,7 +42,8 @@ public record Machine(List<String> program, List<String> options) {
     /**
      * @param guest which of the fabric's guests it is, counted from 1
      */
-    public static Machine withInitiator(GuestImage image, Fabric fabric, int guest, String initiatorName) {
+    public static Machine withInitiator(
+            GuestImage image, Fabric fabric, int guest, String initiatorName) {
         return withInitiator(
                 image,
                 fabric.prefix(),

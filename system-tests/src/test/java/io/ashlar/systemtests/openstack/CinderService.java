@@ -25,7 +25,8 @@ final class CinderService implements AutoCloseable {
     private static final String PROJECT = "0123456789abcdef0123456789abcdef";
 
     /** Without Keystone's token check, Cinder takes the caller's identity from these headers. */
-    private static final Map<String, String> HEADERS = Map.of(
+    private static final Map<String, String> HEADERS =
+            Map.of(
                     "OpenStack-API-Version", "volume 3.69",
                     "X-User-Id", "nova",
                     "X-Project-Id", PROJECT,

@@ -175,7 +175,10 @@ final class RecoveryIT {
         assertThat(site.run(1, "ashlar recovery start --yes").errors())
                 .contains("neither a Raft log nor a state export");
         assertThat(site.follow(NO_BACKUP))
-                .contains("the supplied state export", "Volume db is held", "Volume recovered-2 is held");
+                .contains(
+                        "the supplied state export",
+                        "Volume db is held",
+                        "Volume recovered-2 is held");
         site.awaitHealthy();
         assertThat(site.isServed("db")).isFalse();
         assertThat(site.run(1, "ashlar status").output()).contains("volume db is held");

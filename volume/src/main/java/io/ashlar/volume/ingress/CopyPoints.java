@@ -113,7 +113,9 @@ final class CopyPoints {
         CopyPointKey key = newKey(volume);
         changes.change(
                 List.of(volume),
-                held -> new SnapshotCommand.TakeCopyPoint(volume, held.getOrDefault(volume, 0L), key),
+                held ->
+                        new SnapshotCommand.TakeCopyPoint(
+                                volume, held.getOrDefault(volume, 0L), key),
                 outcome -> {
                     List<Runnable> others = freezing.remove(volume);
                     done.accept(result(volume, outcome));

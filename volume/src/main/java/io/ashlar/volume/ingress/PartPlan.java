@@ -103,8 +103,6 @@ final class PartPlan {
         return sums;
     }
 
-
-
     boolean hasNext() {
         return switch (request) {
             case IoRequest.TakeCopyPoint _,

@@ -115,7 +115,9 @@ final class PoolMover {
         progress.isFreezing = true;
         changes.change(
                 List.of(volume),
-                held -> new JobCommand.FreezeForMove(job, held.getOrDefault(volume, 0L), key, isLast),
+                held ->
+                        new JobCommand.FreezeForMove(
+                                job, held.getOrDefault(volume, 0L), key, isLast),
                 outcome -> {
                     progress.isFreezing = false;
                     if (!(outcome instanceof Outcome.Applied)) {

@@ -64,7 +64,8 @@ final class Format implements Barrier.Requester {
         }
         context.metadata()
                 .submit(
-                        new SnapshotCommand.FormatVolume(volume.id, accessEpoch, volume.record().layer()),
+                        new SnapshotCommand.FormatVolume(
+                                volume.id, accessEpoch, volume.record().layer()),
                         context.shard(),
                         this::onOutcome);
     }

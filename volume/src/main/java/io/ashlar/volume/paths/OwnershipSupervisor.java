@@ -216,7 +216,8 @@ public final class OwnershipSupervisor {
                 reason);
         proposals.put(volume.id(), successor.id());
         metadata.submit(
-                new VolumeCommand.TakeOwnership(volume.id(), volume.accessEpoch(), successor.process()),
+                new VolumeCommand.TakeOwnership(
+                        volume.id(), volume.accessEpoch(), successor.process()),
                 shard,
                 outcome -> onOutcome(volume.id(), outcome));
     }

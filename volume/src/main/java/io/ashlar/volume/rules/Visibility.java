@@ -132,6 +132,4 @@ public final class Visibility {
     public static int atomicBytes(int chunkBytes) {
         return Math.min(chunkBytes, Sizes.PAYLOAD_BYTES_MAX);
     }
-
-
 }

@@ -59,7 +59,10 @@ class BackupsApiTest extends ApiFixture {
         addRepository(Map.of(), KEY);
         BackupRepository added = metadata.state().backups().repositories().get("nas");
         ClusterKeys oldest = KEYS.keys().only(List.of(KEYS.keys().ids().getFirst()));
-        BackupRepository old = new Repositories(KEYS::keys, StoreLocation::open, System::nanoTime).access(added).seal("nas", oldest);
+        BackupRepository old =
+                new Repositories(KEYS::keys, StoreLocation::open, System::nanoTime)
+                        .access(added)
+                        .seal("nas", oldest);
         metadata.apply(new BackupCommand.SetBackupRepository(old, Optional.of(added.secrets())));
         assertThat(get("/v1/keys", Schemas.Key[].class))
                 .extracting(Schemas.Key::repositories)

@@ -106,8 +106,7 @@ public final class Cluster {
 
     public Page<Schemas.Volume> volumes(int entriesMax, String token) {
         return Page.of(
-                api.get("/v1/volumes?" + Page.query(entriesMax, token)),
-                Schemas.Volume[].class);
+                api.get("/v1/volumes?" + Page.query(entriesMax, token)), Schemas.Volume[].class);
     }
 
     /**
@@ -157,8 +156,7 @@ public final class Cluster {
     public boolean isBlank(UUID volume) {
         for (Long offset = 0L; offset != null; ) {
             var part =
-                    api.get(path(volume) + "/space?offset=" + offset)
-                            .as(Schemas.SpacePart.class);
+                    api.get(path(volume) + "/space?offset=" + offset).as(Schemas.SpacePart.class);
             if (part.bytes() > 0) {
                 return false;
             }
@@ -178,8 +176,7 @@ public final class Cluster {
     /**
      * @param volume null for all volumes
      */
-    public Page<Schemas.Snapshot> snapshots(
-            @Nullable UUID volume, int entriesMax, String token) {
+    public Page<Schemas.Snapshot> snapshots(@Nullable UUID volume, int entriesMax, String token) {
         String filter = volume == null ? "" : "&volume=id:" + volume;
         return Page.of(
                 api.get("/v1/snapshots?" + Page.query(entriesMax, token) + filter),
@@ -206,9 +203,7 @@ public final class Cluster {
     /** Returns the LUN, which is none that the host has lost recently. */
     public int map(UUID volume, String host, boolean isReadOnly, boolean isExclusive) {
         var body = Map.of("readOnly", isReadOnly, "exclusive", isExclusive, "avoidLunReuse", true);
-        return api.request("PUT", mappingPath(volume, host), body)
-                .as(Schemas.Mapping.class)
-                .lun();
+        return api.request("PUT", mappingPath(volume, host), body).as(Schemas.Mapping.class).lun();
     }
 
     /**

@@ -41,10 +41,6 @@ public final class FailoverClient {
 
     private static final Set<String> TRANSIENT_CODES = Set.of("stale", "timed_out", "done_before");
 
-
-
-
-
     private final List<URI> nodes;
     private final Credentials credentials;
     private final AtomicInteger preferred = new AtomicInteger();
@@ -130,7 +126,8 @@ public final class FailoverClient {
                 failures);
     }
 
-    private Response send(URI node, String method, String path, @Nullable Object body, UUID key) throws IOException {
+    private Response send(URI node, String method, String path, @Nullable Object body, UUID key)
+            throws IOException {
         boolean isChange = !method.equals("GET");
         Duration timeout = isChange ? CHANGE_TIMEOUT : READ_TIMEOUT;
         var request = new Request(method, path, body, timeout).token(credentials.token());
@@ -151,7 +148,13 @@ public final class FailoverClient {
      * @throws CsiException if the cluster has refused the request
      */
     static Schemas.Failure transientFailure(Response response) throws IOException {
-        Schemas.Failure failure = response.failure().orElseThrow(() -> new IOException("the response with status " + response.status() + " is not from Ashlar's API"));
+        Schemas.Failure failure =
+                response.failure()
+                        .orElseThrow(() ->
+                                new IOException(
+                                        "the response with status "
+                                                + response.status()
+                                                + " is not from Ashlar's API"));
         if (response.status() >= 500 || TRANSIENT_CODES.contains(failure.code())) {
             return failure;
         }

@@ -29,8 +29,7 @@ final class FailoverClientTest {
         String body =
                 "{\"code\": \"%s\", \"message\": \"m\", \"remedy\": \"r\", \"new\": 1}"
                         .formatted(code);
-        assertThat(FailoverClient.transientFailure(response(status, body)).code())
-                .isEqualTo(code);
+        assertThat(FailoverClient.transientFailure(response(status, body)).code()).isEqualTo(code);
     }
 
     @ParameterizedTest
@@ -43,6 +42,11 @@ final class FailoverClientTest {
         assertThat(FailoverClient.parseAddress(text)).hasToString("https://" + expected);
     }
 
-private static Response response(int status, String body) {
- return new Response(URI.create("https://a.example"), status, HttpHeaders.of(Map.of(), (_, _) -> true), body.getBytes(StandardCharsets.UTF_8)); }
+    private static Response response(int status, String body) {
+        return new Response(
+                URI.create("https://a.example"),
+                status,
+                HttpHeaders.of(Map.of(), (_, _) -> true),
+                body.getBytes(StandardCharsets.UTF_8));
+    }
 }

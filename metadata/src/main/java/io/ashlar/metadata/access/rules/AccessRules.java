@@ -18,18 +18,17 @@ public final class AccessRules {
 
     private AccessRules() {}
 
-public static Result apply(Step step, AccessCommand command) {
-return switch (command) {
-case AccessCommand.CreateToken c -> createToken(step, c.token());
-case AccessCommand.IssueToken c -> issueToken(step, c);
-case AccessCommand.RevokeToken c -> revokeToken(step, c);
-case AccessCommand.RevokeTokenTree c -> revokeTokenTree(step, c);
-case AccessCommand.SetNodeKey c -> setNodeKey(step, c);
-case AccessCommand.Administer c -> AdministrationRules.administer(step, c);
-case AccessCommand.ConcludeRequest c -> AdministrationRules.conclude(step, c);
-};
-}
-
+    public static Result apply(Step step, AccessCommand command) {
+        return switch (command) {
+            case AccessCommand.CreateToken c -> createToken(step, c.token());
+            case AccessCommand.IssueToken c -> issueToken(step, c);
+            case AccessCommand.RevokeToken c -> revokeToken(step, c);
+            case AccessCommand.RevokeTokenTree c -> revokeTokenTree(step, c);
+            case AccessCommand.SetNodeKey c -> setNodeKey(step, c);
+            case AccessCommand.Administer c -> AdministrationRules.administer(step, c);
+            case AccessCommand.ConcludeRequest c -> AdministrationRules.conclude(step, c);
+        };
+    }
 
     static Result issueToken(Step step, AccessCommand.IssueToken command) {
         String name = command.token().creator();

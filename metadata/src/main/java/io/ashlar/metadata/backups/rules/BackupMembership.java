@@ -77,8 +77,7 @@ public final class BackupMembership {
         for (VolumeId id : unnamed) {
             if (former.volumes().contains(id)) {
                 VolumeRecord now = after.volumes().get(id);
-                (now == null || now.isDeleted() ? deleted : renamed)
-                        .add(before.volume(id).name());
+                (now == null || now.isDeleted() ? deleted : renamed).add(before.volume(id).name());
             }
         }
         if (deleted.isEmpty() && renamed.isEmpty()) {
@@ -104,8 +103,7 @@ public final class BackupMembership {
         BackupSelection selection = policy.settings().selection();
         SortedSet<VolumeId> named = new TreeSet<>(policy.volumes());
         SortedSet<String> deleted = new TreeSet<>(selection.deletedNames());
-        boolean wasTrashed =
-                named.removeIf(id -> state.volume(id).name().equals(name));
+        boolean wasTrashed = named.removeIf(id -> state.volume(id).name().equals(name));
         boolean wasDeleted = deleted.remove(name);
         boolean isFromPolicy =
                 !selection.hasCriteria() && backup.series().equals(policy.status().series());

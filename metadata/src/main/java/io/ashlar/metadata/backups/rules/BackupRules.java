@@ -32,18 +32,17 @@ import org.jspecify.annotations.Nullable;
 public final class BackupRules {
     private BackupRules() {}
 
-public static Result apply(Step step, BackupCommand command) {
-return switch (command) {
-case BackupCommand.SetBackupRepository c -> setRepository(step, c);
-case BackupCommand.DeleteBackupRepository c -> deleteRepository(step, c);
-case BackupCommand.SetBackupPolicy c -> setPolicy(step, c);
-case BackupCommand.DeleteBackupPolicy c -> deletePolicy(step, c);
-case BackupCommand.SetBackupStatus c -> setStatus(step, c);
-case BackupCommand.BeginBackup c -> begin(step, c);
-case BackupCommand.CreateWithBase c -> FillRules.create(step, c);
-};
-}
-
+    public static Result apply(Step step, BackupCommand command) {
+        return switch (command) {
+            case BackupCommand.SetBackupRepository c -> setRepository(step, c);
+            case BackupCommand.DeleteBackupRepository c -> deleteRepository(step, c);
+            case BackupCommand.SetBackupPolicy c -> setPolicy(step, c);
+            case BackupCommand.DeleteBackupPolicy c -> deletePolicy(step, c);
+            case BackupCommand.SetBackupStatus c -> setStatus(step, c);
+            case BackupCommand.BeginBackup c -> begin(step, c);
+            case BackupCommand.CreateWithBase c -> FillRules.create(step, c);
+        };
+    }
 
     static Result setRepository(Step step, BackupCommand.SetBackupRepository command) {
         BackupRepository repository = command.repository();

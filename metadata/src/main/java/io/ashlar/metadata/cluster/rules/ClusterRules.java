@@ -7,36 +7,36 @@ import io.ashlar.metadata.volumes.rules.QosRules;
 
 /** Passes each {@link ClusterCommand} to its rules. */
 public final class ClusterRules {
-private ClusterRules() {}
+    private ClusterRules() {}
 
-public static Result apply(Step step, ClusterCommand command) {
-return switch (command) {
-case ClusterCommand.InitializeCluster c -> NodeRules.initialize(step, c);
-case ClusterCommand.RegisterNode c -> NodeRules.register(step, c);
-case ClusterCommand.Announce c -> UpgradeRules.announce(step, c);
-case ClusterCommand.FinalizeUpgrade c -> UpgradeRules.finalizeUpgrade(step, c);
-case ClusterCommand.SetAdminState c -> NodeRules.setAdminState(step, c);
-case ClusterCommand.ReplaceNode c -> NodeRules.replace(step, c);
-case ClusterCommand.SetNode c -> NodeRules.set(step, c);
-case ClusterCommand.ReturnNode c -> NodeRules.returnNode(step, c);
-case ClusterCommand.RemoveNode c -> NodeRules.remove(step, c);
-case ClusterCommand.SetVoters c -> NodeRules.setVoters(step, c);
-case ClusterCommand.CreatePool c -> PoolRules.create(step, c);
-case ClusterCommand.CompressPool c -> PoolRules.compress(step, c);
-case ClusterCommand.SplitPool c -> SplitRules.split(step, c);
-case ClusterCommand.SetReplicas c -> ReplicaCountRules.set(step, c);
-case ClusterCommand.RaiseInSyncMin c -> ReplicaCountRules.raiseMinimum(step, c);
-case ClusterCommand.DeletePool c -> PoolRules.delete(step, c);
-case ClusterCommand.ReconfigureGroup c -> GroupRules.reconfigure(step, c);
-case ClusterCommand.MoveReplica c -> GroupRules.moveReplica(step, c);
-case ClusterCommand.NoteScrubs c -> GroupRules.noteScrubs(step, c);
-case ClusterCommand.DrainDevice c -> NodeRules.drainDevice(step, c);
-case ClusterCommand.SetRdmaPortals c -> NodeRules.setRdmaPortals(step, c);
-case ClusterCommand.RetargetGroup c -> PoolRules.retarget(step, c);
-case ClusterCommand.LimitPool c -> QosRules.limitPool(step, c);
-case ClusterCommand.ClaimControllerRange c -> NodeRules.claimControllerRange(step, c);
-case ClusterCommand.ReleaseVolumes c -> RecoveryRules.release(step, c);
-case ClusterCommand.FinishRecovery _ -> RecoveryRules.finish(step);
-};
-}
+    public static Result apply(Step step, ClusterCommand command) {
+        return switch (command) {
+            case ClusterCommand.InitializeCluster c -> NodeRules.initialize(step, c);
+            case ClusterCommand.RegisterNode c -> NodeRules.register(step, c);
+            case ClusterCommand.Announce c -> UpgradeRules.announce(step, c);
+            case ClusterCommand.FinalizeUpgrade c -> UpgradeRules.finalizeUpgrade(step, c);
+            case ClusterCommand.SetAdminState c -> NodeRules.setAdminState(step, c);
+            case ClusterCommand.ReplaceNode c -> NodeRules.replace(step, c);
+            case ClusterCommand.SetNode c -> NodeRules.set(step, c);
+            case ClusterCommand.ReturnNode c -> NodeRules.returnNode(step, c);
+            case ClusterCommand.RemoveNode c -> NodeRules.remove(step, c);
+            case ClusterCommand.SetVoters c -> NodeRules.setVoters(step, c);
+            case ClusterCommand.CreatePool c -> PoolRules.create(step, c);
+            case ClusterCommand.CompressPool c -> PoolRules.compress(step, c);
+            case ClusterCommand.SplitPool c -> SplitRules.split(step, c);
+            case ClusterCommand.SetReplicas c -> ReplicaCountRules.set(step, c);
+            case ClusterCommand.RaiseInSyncMin c -> ReplicaCountRules.raiseMinimum(step, c);
+            case ClusterCommand.DeletePool c -> PoolRules.delete(step, c);
+            case ClusterCommand.ReconfigureGroup c -> GroupRules.reconfigure(step, c);
+            case ClusterCommand.MoveReplica c -> GroupRules.moveReplica(step, c);
+            case ClusterCommand.NoteScrubs c -> GroupRules.noteScrubs(step, c);
+            case ClusterCommand.DrainDevice c -> NodeRules.drainDevice(step, c);
+            case ClusterCommand.SetRdmaPortals c -> NodeRules.setRdmaPortals(step, c);
+            case ClusterCommand.RetargetGroup c -> PoolRules.retarget(step, c);
+            case ClusterCommand.LimitPool c -> QosRules.limitPool(step, c);
+            case ClusterCommand.ClaimControllerRange c -> NodeRules.claimControllerRange(step, c);
+            case ClusterCommand.ReleaseVolumes c -> RecoveryRules.release(step, c);
+            case ClusterCommand.FinishRecovery _ -> RecoveryRules.finish(step);
+        };
+    }
 }

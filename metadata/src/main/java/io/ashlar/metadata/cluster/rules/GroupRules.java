@@ -85,7 +85,8 @@ final class GroupRules {
         return rule.apply(group);
     }
 
-    private static Result change(Step step, PgConfig group, ClusterCommand.ReconfigureGroup command) {
+    private static Result change(
+            Step step, PgConfig group, ClusterCommand.ReconfigureGroup command) {
         return switch (command.change()) {
             case Change.Remove change -> remove(step, group, command.proposer(), change);
             case Change.Add change -> add(step, group, command.proposer(), change);

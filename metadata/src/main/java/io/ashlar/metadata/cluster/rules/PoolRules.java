@@ -196,8 +196,6 @@ final class PoolRules {
                         .withJobs(state.jobs().withoutPool(pool.id(), step.index())));
     }
 
-
-
     static Result retarget(Step step, ClusterCommand.RetargetGroup command) {
         ControlState state = step.state();
         PgConfig group = state.placementGroups().get(command.pg());

@@ -49,8 +49,7 @@ public final class UpgradeRules {
                 || (step.state().isFounded() && !command.build().supports(versions.active()))) {
             return step.rejected(Reason.VERSION, command.build().refusal(versions.active()));
         }
-        Result result =
-                step.apply(command.registration());
+        Result result = step.apply(command.registration());
         if (!(result.outcome() instanceof Outcome.Applied)) {
             return result;
         }

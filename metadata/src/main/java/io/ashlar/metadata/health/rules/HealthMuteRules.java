@@ -15,13 +15,12 @@ import java.util.List;
 public final class HealthMuteRules {
     private HealthMuteRules() {}
 
-public static Result apply(Step step, HealthCommand command) {
-return switch (command) {
-case HealthCommand.NoteConditions c -> EventRules.note(step, c);
-case HealthCommand.MuteHealth c -> set(step, c);
-};
-}
-
+    public static Result apply(Step step, HealthCommand command) {
+        return switch (command) {
+            case HealthCommand.NoteConditions c -> EventRules.note(step, c);
+            case HealthCommand.MuteHealth c -> set(step, c);
+        };
+    }
 
     static Result set(Step step, HealthCommand.MuteHealth command) {
         HealthMute mute = command.mute();

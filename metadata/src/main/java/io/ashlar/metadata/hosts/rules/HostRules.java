@@ -34,31 +34,30 @@ public final class HostRules {
 
     private HostRules() {}
 
-public static Result apply(Step step, HostCommand command) {
-return switch (command) {
-case HostCommand.SealChap c -> sealChap(step, c);
-case HostCommand.ResealChap c -> resealChap(step, c);
-case HostCommand.MapToEveryHost c -> mapToEvery(step, c);
-case HostCommand.UnmapFromEveryHost c -> unmapFromEvery(step, c);
-case HostCommand.CreateHost c -> create(step, c);
-case HostCommand.SetChap c -> setChap(step, c);
-case HostCommand.SetNqn c -> setNqn(step, c);
-case HostCommand.SetNvmeKeys c -> setNvmeKeys(step, c);
-case HostCommand.DeleteHost c -> delete(step, c);
-case HostCommand.MapVolume c -> map(step, c);
-case HostCommand.UnmapVolume c -> unmap(step, c);
-case HostCommand.CreateHostGroup c -> HostGroupRules.create(step, c);
-case HostCommand.DeleteHostGroup c -> HostGroupRules.delete(step, c);
-case HostCommand.JoinHostGroup c -> HostGroupRules.join(step, c);
-case HostCommand.LeaveHostGroup c -> HostGroupRules.leave(step, c);
-case HostCommand.MapVolumeToGroup c -> HostGroupRules.map(step, c);
-case HostCommand.UnmapVolumeFromGroup c -> HostGroupRules.unmap(step, c);
-case HostCommand.MapWithMode c -> MappingRules.map(step, c);
-case HostCommand.FenceHost c -> MappingRules.fence(step, c);
-case HostCommand.KeepMappings c -> MappingRules.keepMappings(step, c);
-};
-}
-
+    public static Result apply(Step step, HostCommand command) {
+        return switch (command) {
+            case HostCommand.SealChap c -> sealChap(step, c);
+            case HostCommand.ResealChap c -> resealChap(step, c);
+            case HostCommand.MapToEveryHost c -> mapToEvery(step, c);
+            case HostCommand.UnmapFromEveryHost c -> unmapFromEvery(step, c);
+            case HostCommand.CreateHost c -> create(step, c);
+            case HostCommand.SetChap c -> setChap(step, c);
+            case HostCommand.SetNqn c -> setNqn(step, c);
+            case HostCommand.SetNvmeKeys c -> setNvmeKeys(step, c);
+            case HostCommand.DeleteHost c -> delete(step, c);
+            case HostCommand.MapVolume c -> map(step, c);
+            case HostCommand.UnmapVolume c -> unmap(step, c);
+            case HostCommand.CreateHostGroup c -> HostGroupRules.create(step, c);
+            case HostCommand.DeleteHostGroup c -> HostGroupRules.delete(step, c);
+            case HostCommand.JoinHostGroup c -> HostGroupRules.join(step, c);
+            case HostCommand.LeaveHostGroup c -> HostGroupRules.leave(step, c);
+            case HostCommand.MapVolumeToGroup c -> HostGroupRules.map(step, c);
+            case HostCommand.UnmapVolumeFromGroup c -> HostGroupRules.unmap(step, c);
+            case HostCommand.MapWithMode c -> MappingRules.map(step, c);
+            case HostCommand.FenceHost c -> MappingRules.fence(step, c);
+            case HostCommand.KeepMappings c -> MappingRules.keepMappings(step, c);
+        };
+    }
 
     static Result create(Step step, HostCommand.CreateHost command) {
         ControlState state = step.state();
@@ -474,8 +473,6 @@ case HostCommand.KeepMappings c -> MappingRules.keepMappings(step, c);
     static @Nullable VolumeRecord ofAnyHost(ControlState state, int lun) {
         return state.volumeTable().withAnyHostLun(lun).orElse(null);
     }
-
-
 
     private static String volumeName(@Nullable VolumeRecord volume) {
         return volume == null ? "another volume" : "volume " + volume.name();

@@ -58,10 +58,12 @@ public final class MappingRules {
                     case HOST ->
                             HostRules.map(
                                     step,
-                                    new HostCommand.MapVolume(new Mapping(target.name(), volume, lun)));
+                                    new HostCommand.MapVolume(
+                                            new Mapping(target.name(), volume, lun)));
                     case GROUP ->
                             HostGroupRules.map(
-                                    step, new HostCommand.MapVolumeToGroup(target.name(), volume, lun));
+                                    step,
+                                    new HostCommand.MapVolumeToGroup(target.name(), volume, lun));
                     case ANY_HOST ->
                             HostRules.mapToEvery(step, new HostCommand.MapToEveryHost(volume, lun));
                 };
@@ -177,7 +179,8 @@ public final class MappingRules {
     }
 
     /** Refuses a state in which a volume has another mapping beside an exclusive one. */
-    public static @Nullable Result exclusivityRefusal(Step step, StateChange change, ControlState after) {
+    public static @Nullable Result exclusivityRefusal(
+            Step step, StateChange change, ControlState after) {
         VolumeId volume =
                 change.remapped().stream()
                         .filter(each -> isExclusiveAndShared(after, each))

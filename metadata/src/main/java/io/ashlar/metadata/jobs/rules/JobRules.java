@@ -33,18 +33,17 @@ import org.jspecify.annotations.Nullable;
 public final class JobRules {
     private JobRules() {}
 
-public static Result apply(Step step, JobCommand command) {
-return switch (command) {
-case JobCommand.StartJob c -> start(step, c);
-case JobCommand.ChangeJob c -> change(step, c);
-case JobCommand.AdvanceJob c -> advance(step, c);
-case JobCommand.FinishGroup c -> finishGroup(step, c);
-case JobCommand.FreezeForMove c -> PoolMoveRules.freeze(step, c);
-case JobCommand.FinishLayer c -> PoolMoveRules.finish(step, c);
-case JobCommand.ChangeSettings c -> changeSettings(step, c);
-};
-}
-
+    public static Result apply(Step step, JobCommand command) {
+        return switch (command) {
+            case JobCommand.StartJob c -> start(step, c);
+            case JobCommand.ChangeJob c -> change(step, c);
+            case JobCommand.AdvanceJob c -> advance(step, c);
+            case JobCommand.FinishGroup c -> finishGroup(step, c);
+            case JobCommand.FreezeForMove c -> PoolMoveRules.freeze(step, c);
+            case JobCommand.FinishLayer c -> PoolMoveRules.finish(step, c);
+            case JobCommand.ChangeSettings c -> changeSettings(step, c);
+        };
+    }
 
     public static Result start(Step step, JobCommand.StartJob command) {
         return switch (command.kind()) {
@@ -67,14 +66,13 @@ case JobCommand.ChangeSettings c -> changeSettings(step, c);
         if (open.isPresent()) {
             return step.applied(step.state(), open.get().id());
         }
-        Step draining =
-                step.on(
-                        step.state().withNode(node.withAdminState(AdminState.DRAINING)));
+        Step draining = step.on(step.state().withNode(node.withAdminState(AdminState.DRAINING)));
         return begin(draining, kind, GroupSet.EMPTY, stamp);
     }
 
     /** Another state ends a drain. */
-    public static Result endDrain(Step step, NodeRecord node, ClusterCommand.SetAdminState command) {
+    public static Result endDrain(
+            Step step, NodeRecord node, ClusterCommand.SetAdminState command) {
         ControlState state = step.state().withNode(node.withAdminState(command.state()));
         Optional<JobRecord> open = state.jobs().openLike(new JobKind.Drain(node.id()));
         if (open.isEmpty()) {
@@ -166,8 +164,6 @@ case JobCommand.ChangeSettings c -> changeSettings(step, c);
                 ? refusal
                 : begin(step, kind, GroupSet.of(groups(step.state(), volume.pool())), stamp);
     }
-
-
 
     static Result begin(Step step, JobKind kind, GroupSet left, JobStamp stamp) {
         JobBoard jobs = step.state().jobs();

@@ -29,8 +29,6 @@ import java.util.List;
 final class PoolMoveRules {
     private PoolMoveRules() {}
 
-
-
     // ---- commands
 
     static Result start(Step step, MovePool wanted, JobStamp stamp) {
@@ -70,7 +68,9 @@ final class PoolMoveRules {
         if (refusal != null) {
             return refusal;
         }
-        if (state.jobs().hasOpen(job -> job instanceof JobKind.Flatten(var id, _) && id.equals(volume.id()))) {
+        if (state.jobs()
+                .hasOpen(job ->
+                        job instanceof JobKind.Flatten(var id, _) && id.equals(volume.id()))) {
             return step.rejected(
                     Reason.IN_USE,
                     start

@@ -126,10 +126,11 @@ final class MirrorEdit {
      */
     Result constrained(Command equivalent, ControlState candidate) {
         // Another instance of the book marks it as the mirror's own change.
-        return first.machine().constrain(
-                step(),
-                equivalent,
-                step().applied(candidate.withMirrors(candidate.mirrors().with(before))));
+        return first.machine()
+                .constrain(
+                        step(),
+                        equivalent,
+                        step().applied(candidate.withMirrors(candidate.mirrors().with(before))));
     }
 
     /** Continues from that state, unless a constraint refuses it. */
@@ -298,7 +299,8 @@ final class MirrorEdit {
         next.volumes
                 .keySet()
                 .forEach(id ->
-                        next.extras.attributes.put(id, MirrorQueries.attributes(state, volume(id))));
+                        next.extras.attributes.put(
+                                id, MirrorQueries.attributes(state, volume(id))));
     }
 
     /** Whether the volume is a copy that was never complete. */
@@ -321,7 +323,8 @@ final class MirrorEdit {
                     state =
                             VolumeRules.delete(
                                             step(),
-                                            new VolumeCommand.DeleteVolume(id, volume(id).accessEpoch()))
+                                            new VolumeCommand.DeleteVolume(
+                                                    id, volume(id).accessEpoch()))
                                     .state();
                 }
             }

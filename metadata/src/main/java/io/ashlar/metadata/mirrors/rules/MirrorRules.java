@@ -44,15 +44,14 @@ public final class MirrorRules {
 
     private MirrorRules() {}
 
-public static Result apply(Step step, MirrorCommand command) {
-return switch (command) {
-case MirrorCommand.SetMirrorPeer c -> MirrorPeerRules.set(step, c);
-case MirrorCommand.DeleteMirrorPeer c -> MirrorPeerRules.delete(step, c);
-case MirrorCommand.CreateMirror c -> create(step, c);
-case MirrorCommand.ChangeMirror c -> change(step, c);
-};
-}
-
+    public static Result apply(Step step, MirrorCommand command) {
+        return switch (command) {
+            case MirrorCommand.SetMirrorPeer c -> MirrorPeerRules.set(step, c);
+            case MirrorCommand.DeleteMirrorPeer c -> MirrorPeerRules.delete(step, c);
+            case MirrorCommand.CreateMirror c -> create(step, c);
+            case MirrorCommand.ChangeMirror c -> change(step, c);
+        };
+    }
 
     static Result create(Step step, MirrorCommand.CreateMirror command) {
         ControlState state = step.state();

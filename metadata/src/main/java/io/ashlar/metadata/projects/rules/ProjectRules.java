@@ -32,16 +32,15 @@ public final class ProjectRules {
 
     private ProjectRules() {}
 
-public static Result apply(Step step, ProjectCommand command) {
-return switch (command) {
-case ProjectCommand.InProject c -> ProjectScope.apply(step, c);
-case ProjectCommand.CreateProject c -> create(step, c);
-case ProjectCommand.SetQuotas c -> setQuotas(step, c);
-case ProjectCommand.DeleteProject c -> delete(step, c);
-case ProjectCommand.AssignHost c -> assignHost(step, c);
-};
-}
-
+    public static Result apply(Step step, ProjectCommand command) {
+        return switch (command) {
+            case ProjectCommand.InProject c -> ProjectScope.apply(step, c);
+            case ProjectCommand.CreateProject c -> create(step, c);
+            case ProjectCommand.SetQuotas c -> setQuotas(step, c);
+            case ProjectCommand.DeleteProject c -> delete(step, c);
+            case ProjectCommand.AssignHost c -> assignHost(step, c);
+        };
+    }
 
     static Result create(Step step, ProjectCommand.CreateProject command) {
         String name = command.project();

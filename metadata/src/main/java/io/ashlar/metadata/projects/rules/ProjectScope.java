@@ -35,8 +35,7 @@ final class ProjectScope {
             return ProjectRules.notFound(step, project);
         }
         ControlState view = ProjectView.of(state, project);
-        Result trial =
-                step.on(view).withoutQuotas().nested(command.change());
+        Result trial = step.on(view).withoutQuotas().nested(command.change());
         if (trial.outcome() instanceof Outcome.Rejected rejected) {
             return step.rejected(rejected.reason(), rejected.message());
         }
@@ -69,8 +68,7 @@ final class ProjectScope {
     /** Fails for a command with a name that {@link QualifiedNames} does not know. */
     private static boolean createsOnlyIn(String project, StateChange change) {
         return Stream.of(
-                        change.movedVolumes().stream()
-                                .map(id -> change.after().volume(id).name()),
+                        change.movedVolumes().stream().map(id -> change.after().volume(id).name()),
                         added(change.before().hostGroups(), change.after().hostGroups()),
                         added(change.before().schedules(), change.after().schedules()))
                 .flatMap(names -> names)

@@ -23,7 +23,7 @@ final class QualifiedNames {
         return switch (command) {
             case HostCommand.KeepMappings(var change) -> new HostCommand.KeepMappings(of(change));
             case VolumeCommand.CreateVolume c -> c.named(of(c.name()));
- case SnapshotCommand.CreateForEveryHost(var volume) ->
+            case SnapshotCommand.CreateForEveryHost(var volume) ->
                     new SnapshotCommand.CreateForEveryHost(of(volume));
             case SnapshotCommand.CreateLabeled(var creation, var labels) ->
                     new SnapshotCommand.CreateLabeled(of(creation), labels);
@@ -39,11 +39,14 @@ final class QualifiedNames {
                     new VolumeCommand.RestoreVolume(volume, of(name));
             case SnapshotCommand.SetSchedule(var schedule) ->
                     new SnapshotCommand.SetSchedule(schedule.named(of(schedule.name())));
-            case SnapshotCommand.DeleteSchedule(var name) -> new SnapshotCommand.DeleteSchedule(of(name));
+            case SnapshotCommand.DeleteSchedule(var name) ->
+                    new SnapshotCommand.DeleteSchedule(of(name));
             case SnapshotCommand.NoteSchedule(var name, long millis) ->
                     new SnapshotCommand.NoteSchedule(of(name), millis);
-            case HostCommand.CreateHostGroup(var group) -> new HostCommand.CreateHostGroup(of(group));
-            case HostCommand.DeleteHostGroup(var group) -> new HostCommand.DeleteHostGroup(of(group));
+            case HostCommand.CreateHostGroup(var group) ->
+                    new HostCommand.CreateHostGroup(of(group));
+            case HostCommand.DeleteHostGroup(var group) ->
+                    new HostCommand.DeleteHostGroup(of(group));
             case HostCommand.JoinHostGroup(var group, var host) ->
                     new HostCommand.JoinHostGroup(of(group), host);
             case HostCommand.LeaveHostGroup(var group, var host) ->
@@ -58,8 +61,6 @@ final class QualifiedNames {
             default -> command;
         };
     }
-
-
 
     private SnapshotCommand.CreateClone of(SnapshotCommand.CreateClone c) {
         return new SnapshotCommand.CreateClone(

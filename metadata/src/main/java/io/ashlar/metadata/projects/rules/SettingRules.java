@@ -142,7 +142,8 @@ public final class SettingRules {
             // The initiator would be free to register again, without the fence.
             case HostCommand.DeleteHost(var host) -> fenceProblem(state, host);
             case HostCommand.SetNqn c when !c.isIts() -> fenceProblem(state, c.host());
-            case SnapshotCommand.SetSchedule(var schedule) -> scheduleProblem(owners, schedule.name());
+            case SnapshotCommand.SetSchedule(var schedule) ->
+                    scheduleProblem(owners, schedule.name());
             case SnapshotCommand.DeleteSchedule(var name) -> scheduleProblem(owners, name);
             case JobCommand.ChangeJob c when owners.adminJobs().contains(c.job()) ->
                     "an administrator has started, paused or resumed job "

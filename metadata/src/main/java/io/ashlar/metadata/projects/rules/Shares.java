@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class Shares {
     private Shares() {}
 
-
-
     public static @Nullable Result refusal(Step step, Command command, ControlState after) {
         for (BoundedCollection collection : BoundedCollection.values()) {
             Result refusal =
@@ -41,7 +39,8 @@ public final class Shares {
      * Whether the command takes the snapshots of a backup or a mirror, which no project may block.
      */
     static boolean protectsData(Command command) {
-        return command instanceof BackupCommand.BeginBackup || command instanceof MirrorCommand.ChangeMirror;
+        return command instanceof BackupCommand.BeginBackup
+                || command instanceof MirrorCommand.ChangeMirror;
     }
 
     /** The cluster's limits on snapshots and copy points still apply, through their own rules. */
@@ -59,12 +58,16 @@ public final class Shares {
         return switch (command) {
             case ProjectCommand.InProject c -> isCompletion(c.change());
             case HostCommand.KeepMappings c -> isCompletion(c.change());
-            case VolumeCommand.CancelImport _, JobCommand.FreezeForMove _, VolumeCommand.JoinSpans _ -> true;
+            case VolumeCommand.CancelImport _,
+                    JobCommand.FreezeForMove _,
+                    VolumeCommand.JoinSpans _ ->
+                    true;
             default -> false;
         };
     }
 
-    public static @Nullable Result refusal(Step step, BoundedCollection collection, ControlState after) {
+    public static @Nullable Result refusal(
+            Step step, BoundedCollection collection, ControlState after) {
         if (!collection.mayHaveGrown(step.state(), after)) {
             return null;
         }

@@ -26,33 +26,31 @@ import java.util.Set;
  */
 public final class SnapshotRules {
 
-
     private SnapshotRules() {}
 
-public static Result apply(Step step, SnapshotCommand command) {
-return switch (command) {
-case SnapshotCommand.CreateForEveryHost(var volume) ->
+    public static Result apply(Step step, SnapshotCommand command) {
+        return switch (command) {
+            case SnapshotCommand.CreateForEveryHost(var volume) ->
                     HostRules.mapCreatedToEvery(step, step.nested(volume));
-case SnapshotCommand.TakeSnapshots c -> take(step, c);
-case SnapshotCommand.ChangeSnapshot c -> change(step, c);
-case SnapshotCommand.DeleteSnapshot c -> delete(step, c);
-case SnapshotCommand.TakeCopyPoint c -> CopyPointRules.take(step, c);
-case SnapshotCommand.EndCopyPoint c -> CopyPointRules.end(step, c);
-case SnapshotCommand.RollBack c -> rollBack(step, c);
-case SnapshotCommand.FormatVolume c -> format(step, c);
-case SnapshotCommand.Revert c -> revert(step, c);
-case SnapshotCommand.DeferSnapshotDeletion c -> deferDeletion(step, c);
-case SnapshotCommand.CloneVolume c -> CloneRules.clone(step, c);
-case SnapshotCommand.CreateClone c -> CloneRules.clone(step, c);
-case SnapshotCommand.LabelSnapshot c -> LabelRules.label(step, c);
-case SnapshotCommand.CreateLabeled c -> LabelRules.create(step, c);
-case SnapshotCommand.SetSchedule c -> ScheduleRules.set(step, c);
-case SnapshotCommand.DeleteSchedule c -> ScheduleRules.delete(step, c);
-case SnapshotCommand.NoteSchedule c -> ScheduleRules.note(step, c);
-case SnapshotCommand.MapSnapshot c -> SnapshotViews.map(step, c);
-};
-}
-
+            case SnapshotCommand.TakeSnapshots c -> take(step, c);
+            case SnapshotCommand.ChangeSnapshot c -> change(step, c);
+            case SnapshotCommand.DeleteSnapshot c -> delete(step, c);
+            case SnapshotCommand.TakeCopyPoint c -> CopyPointRules.take(step, c);
+            case SnapshotCommand.EndCopyPoint c -> CopyPointRules.end(step, c);
+            case SnapshotCommand.RollBack c -> rollBack(step, c);
+            case SnapshotCommand.FormatVolume c -> format(step, c);
+            case SnapshotCommand.Revert c -> revert(step, c);
+            case SnapshotCommand.DeferSnapshotDeletion c -> deferDeletion(step, c);
+            case SnapshotCommand.CloneVolume c -> CloneRules.clone(step, c);
+            case SnapshotCommand.CreateClone c -> CloneRules.clone(step, c);
+            case SnapshotCommand.LabelSnapshot c -> LabelRules.label(step, c);
+            case SnapshotCommand.CreateLabeled c -> LabelRules.create(step, c);
+            case SnapshotCommand.SetSchedule c -> ScheduleRules.set(step, c);
+            case SnapshotCommand.DeleteSchedule c -> ScheduleRules.delete(step, c);
+            case SnapshotCommand.NoteSchedule c -> ScheduleRules.note(step, c);
+            case SnapshotCommand.MapSnapshot c -> SnapshotViews.map(step, c);
+        };
+    }
 
     /** Freezes all of the volumes, or none. */
     static Result take(Step step, SnapshotCommand.TakeSnapshots command) {
@@ -81,7 +79,9 @@ case SnapshotCommand.MapSnapshot c -> SnapshotViews.map(step, c);
             }
             Result refusal = Refusals.importInProgress(step, volume);
             if (refusal == null) {
-                refusal = LayerChecks.newSnapshotRefusal(step, volume, command.name(), command.volumes().size());
+                refusal =
+                        LayerChecks.newSnapshotRefusal(
+                                step, volume, command.name(), command.volumes().size());
             }
             if (refusal != null) {
                 return refusal;
@@ -100,8 +100,6 @@ case SnapshotCommand.MapSnapshot c -> SnapshotViews.map(step, c);
         }
         return step.applied(state);
     }
-
-
 
     static Result change(Step step, SnapshotCommand.ChangeSnapshot command) {
         VolumeRecord volume = step.state().volumes().get(command.volume());
@@ -182,14 +180,6 @@ case SnapshotCommand.MapSnapshot c -> SnapshotViews.map(step, c);
                         .withImports(
                                 step.state().imports().without(volume.id(), snapshot.layer())));
     }
-
-
-
-
-
-
-
-
 
     static Result rollBack(Step step, SnapshotCommand.RollBack command) {
         VolumeRecord volume = step.state().volumes().get(command.volume());
@@ -279,8 +269,4 @@ case SnapshotCommand.MapSnapshot c -> SnapshotViews.map(step, c);
                 ? refusal
                 : step.applied(step.state().withVolume(volume.with(volume.layers().formatted())));
     }
-
-
-
-
 }

@@ -44,7 +44,8 @@ public final class SnapshotViews {
                         .orElse(null);
         if (view == null) {
             Result cloned =
-                    step.nested(new SnapshotCommand.CloneVolume(
+                    step.nested(
+                            new SnapshotCommand.CloneVolume(
                                     unusedName(state),
                                     source.volume(),
                                     source.layer(),
@@ -112,9 +113,7 @@ public final class SnapshotViews {
     private static ControlState named(
             ControlState state, VolumeId view, MappingBook.Source source) {
         String name = nameOf(state, source);
-        return name == null
-                ? state
-                : state.withVolume(state.volume(view).named(name));
+        return name == null ? state : state.withVolume(state.volume(view).named(name));
     }
 
     /** Null if the snapshot or its volume is deleted. */
@@ -145,7 +144,11 @@ public final class SnapshotViews {
             String name = nameOf(after, source);
             if (name == null) {
                 return step.rejected(
-                        Reason.IN_USE, "snapshot " + former.name() + " is mapped" + LayerChecks.viewRemedy(former));
+                        Reason.IN_USE,
+                        "snapshot "
+                                + former.name()
+                                + " is mapped"
+                                + LayerChecks.viewRemedy(former));
             }
             if (isUsedAsVolume(after, id)
                     || !view.name().equals(name)
@@ -160,8 +163,6 @@ public final class SnapshotViews {
         }
         return null;
     }
-
-
 
     /** The volumes that the change may have begun to use, or whose snapshot it may have removed. */
     private static SortedSet<VolumeId> affected(StateChange change) {
@@ -192,7 +193,8 @@ public final class SnapshotViews {
                         .anyMatch(target -> !state.mappingBook().modeOf(view, target).isReadOnly())
                 || state.schedules().values().stream()
                         .anyMatch(schedule -> schedule.volumes().contains(view))
-                || state.jobs().hasOpen(kind -> ProjectView.volumeOf(kind).equals(Optional.of(view)))
+                || state.jobs()
+                        .hasOpen(kind -> ProjectView.volumeOf(kind).equals(Optional.of(view)))
                 || state.clonesOf(view, 0).stream()
                         .anyMatch(clone -> ControlState.dependsOn(clone.layers().below(), view, 0));
     }

@@ -54,8 +54,6 @@ final class ImportRules {
                         .withImports(step.state().imports().with(volume.id(), record)));
     }
 
-
-
     static Result note(Step step, VolumeCommand.NoteImport command) {
         ImportRecord running = step.state().imports().running().get(command.volume());
         if (running == null || !running.stream().equals(command.stream())) {

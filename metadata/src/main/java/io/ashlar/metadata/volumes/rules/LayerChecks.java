@@ -18,7 +18,7 @@ public final class LayerChecks {
     /** Maximum names listed in a message. */
     private static final int NAMED_MAX = 3;
 
-private LayerChecks() {}
+    private LayerChecks() {}
 
     public static Result noSnapshot(Step step, VolumeRecord volume) {
         return step.rejected(
@@ -33,7 +33,8 @@ private LayerChecks() {}
      *
      * @param more snapshots that the cluster gets by the command
      */
-    public static @Nullable Result newSnapshotRefusal(Step step, VolumeRecord volume, String name, int more) {
+    public static @Nullable Result newSnapshotRefusal(
+            Step step, VolumeRecord volume, String name, int more) {
         if (volume.layers().snapshotNamed(name).isPresent()) {
             return step.rejected(
                     Reason.EXISTS,
@@ -169,5 +170,4 @@ private LayerChecks() {}
                 + view.name()
                 + " --now'";
     }
-
 }

@@ -23,7 +23,10 @@ public final class SpanRules {
         return !state.recovery().isOpen()
                 && !state.imports().running().containsKey(volume.id())
                 && PoolMoves.of(state, volume.id()).isEmpty()
-                && !state.jobs().hasOpen(job -> job instanceof JobKind.Flatten(var id, _) && id.equals(volume.id()));
+                && !state.jobs()
+                        .hasOpen(job ->
+                                job instanceof JobKind.Flatten(var id, _)
+                                        && id.equals(volume.id()));
     }
 
     /** No reader's contents change, so no owner has to hold I/O. */

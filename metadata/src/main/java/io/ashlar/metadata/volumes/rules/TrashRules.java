@@ -112,9 +112,7 @@ public final class TrashRules {
         }
         for (var host : trashed.hosts().entrySet()) {
             Mapping mapping = new Mapping(host.getKey(), back.id(), host.getValue());
-            next =
-                    HostRules.map(step.on(next), new HostCommand.MapVolume(mapping))
-                            .state();
+            next = HostRules.map(step.on(next), new HostCommand.MapVolume(mapping)).state();
         }
         return step.applied(next);
     }

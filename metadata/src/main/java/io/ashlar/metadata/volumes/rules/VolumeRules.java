@@ -36,38 +36,42 @@ public final class VolumeRules {
 
     private VolumeRules() {}
 
-public static Result apply(Step step, VolumeCommand command) {
-return switch (command) {
-case VolumeCommand.CreateVolume c -> create(step, c);
-case VolumeCommand.ResealVolumeKey c -> resealKey(step, c);
-case VolumeCommand.DeleteVolume c -> delete(step, c);
-case VolumeCommand.GrowVolume c -> grow(step, c);
-case VolumeCommand.ShrinkVolume c -> shrink(step, c);
-case VolumeCommand.HardenVolume c -> harden(step, c);
-case VolumeCommand.DeferVolumeDeletion c -> TrashRules.deferDeletion(step, c);
-case VolumeCommand.JoinSpans c -> SpanRules.join(step, c);
-case VolumeCommand.BeginImport c -> ImportRules.begin(step, c);
-case VolumeCommand.NoteImport c -> ImportRules.note(step, c);
-case VolumeCommand.FinishImport c -> ImportRules.finish(step, c);
-case VolumeCommand.CancelImport c -> ImportRules.cancel(step, c);
-case VolumeCommand.RenameVolume c -> rename(step, c);
-case VolumeCommand.LabelVolume c -> LabelRules.label(step, c);
-case VolumeCommand.TrashVolume c -> TrashRules.trash(step, c);
-case VolumeCommand.RestoreVolume c -> TrashRules.restore(step, c);
-case VolumeCommand.PurgeVolume c -> TrashRules.purge(step, c);
-case VolumeCommand.AgeTrash c -> TrashRules.age(step, c);
-case VolumeCommand.LimitVolume c -> QosRules.limitVolume(step, c);
-case VolumeCommand.TakeOwnership c -> takeOwnership(step, c);
-case VolumeCommand.MoveOwnership c -> moveOwnership(step, c);
-case VolumeCommand.ChangeReservations c -> ReservationCommands.change(step, c);
-};
-}
+    public static Result apply(Step step, VolumeCommand command) {
+        return switch (command) {
+            case VolumeCommand.CreateVolume c -> create(step, c);
+            case VolumeCommand.ResealVolumeKey c -> resealKey(step, c);
+            case VolumeCommand.DeleteVolume c -> delete(step, c);
+            case VolumeCommand.GrowVolume c -> grow(step, c);
+            case VolumeCommand.ShrinkVolume c -> shrink(step, c);
+            case VolumeCommand.HardenVolume c -> harden(step, c);
+            case VolumeCommand.DeferVolumeDeletion c -> TrashRules.deferDeletion(step, c);
+            case VolumeCommand.JoinSpans c -> SpanRules.join(step, c);
+            case VolumeCommand.BeginImport c -> ImportRules.begin(step, c);
+            case VolumeCommand.NoteImport c -> ImportRules.note(step, c);
+            case VolumeCommand.FinishImport c -> ImportRules.finish(step, c);
+            case VolumeCommand.CancelImport c -> ImportRules.cancel(step, c);
+            case VolumeCommand.RenameVolume c -> rename(step, c);
+            case VolumeCommand.LabelVolume c -> LabelRules.label(step, c);
+            case VolumeCommand.TrashVolume c -> TrashRules.trash(step, c);
+            case VolumeCommand.RestoreVolume c -> TrashRules.restore(step, c);
+            case VolumeCommand.PurgeVolume c -> TrashRules.purge(step, c);
+            case VolumeCommand.AgeTrash c -> TrashRules.age(step, c);
+            case VolumeCommand.LimitVolume c -> QosRules.limitVolume(step, c);
+            case VolumeCommand.TakeOwnership c -> takeOwnership(step, c);
+            case VolumeCommand.MoveOwnership c -> moveOwnership(step, c);
+            case VolumeCommand.ChangeReservations c -> ReservationCommands.change(step, c);
+        };
+    }
 
-
-    /** Each option is a step of its own, since format version 2 checks the constraints after each. */
+    /**
+     * Each option is a step of its own, since format version 2 checks the constraints after each.
+     */
     static Result create(Step step, VolumeCommand.CreateVolume command) {
         if (!command.labels().isEmpty()) {
-            return LabelRules.labelCreated(step, step.nested(command.labeled(Collections.emptySortedMap())), command.labels());
+            return LabelRules.labelCreated(
+                    step,
+                    step.nested(command.labeled(Collections.emptySortedMap())),
+                    command.labels());
         }
         if (command.isForEveryHost()) {
             return HostRules.mapCreatedToEvery(step, step.nested(command.forEveryHost(false)));
@@ -133,7 +137,8 @@ case VolumeCommand.ChangeReservations c -> ReservationCommands.change(step, c);
                         false,
                         command.anyHostLun(),
                         ReservationTable.EMPTY,
-                        VolumeTraits.NONE, command.key());
+                        VolumeTraits.NONE,
+                        command.key());
         return step.applied(state.withVolume(volume), id.value());
     }
 
@@ -471,8 +476,6 @@ case VolumeCommand.ChangeReservations c -> ReservationCommands.change(step, c);
         return null;
     }
 
-
-
     public static boolean isSize(long bytes) {
         return bytes > 0 && bytes % Sizes.BLOCK_BYTES == 0 && bytes <= Limits.VOLUME_BYTES_MAX;
     }
@@ -498,10 +501,6 @@ case VolumeCommand.ChangeReservations c -> ReservationCommands.change(step, c);
                         .putLong(id.value())
                         .array());
     }
-
-
-
-
 
     private static Result notRegistered(Step step, String volume, ProcessId owner) {
         return step.rejected(

@@ -262,6 +262,4 @@ public final class Fields {
             throw new WireFormatException(key + " is there twice");
         }
     }
-
-
 }

@@ -158,7 +158,9 @@ public final class LayersCodec {
         int count = Wire.readCount(in, Limits.VOLUMES_MAX, PART_BYTES);
         List<SnapshotCommand.TakeSnapshots.Part> parts = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            parts.add(new SnapshotCommand.TakeSnapshots.Part(Fields.readVolume(in), Wire.readLong(in)));
+            parts.add(
+                    new SnapshotCommand.TakeSnapshots.Part(
+                            Fields.readVolume(in), Wire.readLong(in)));
         }
         return List.copyOf(parts);
     }

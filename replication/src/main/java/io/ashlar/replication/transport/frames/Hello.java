@@ -20,7 +20,8 @@ import java.util.UUID;
  * @param stream higher than any stream number that this process requested before
  * @param versionMax the newest wire version that the sender supports
  */
-public record Hello(UUID cluster, ProcessId from, NodeId to, Lane lane, long stream, int versionMax) {
+public record Hello(
+        UUID cluster, ProcessId from, NodeId to, Lane lane, long stream, int versionMax) {
     public static final int TYPE = 1;
 
     /** Uses this build's newest version. */

@@ -52,7 +52,8 @@ public final class PeerFrame {
      *
      * @param bodyBytesHint the expected body size
      */
-    public static ByteBuf ofMessage(ByteBufAllocator allocator, PeerMessage message, int bodyBytesHint) {
+    public static ByteBuf ofMessage(
+            ByteBufAllocator allocator, PeerMessage message, int bodyBytesHint) {
         ByteBuf frame =
                 allocator.directBuffer(
                         HEADER_BYTES + bodyBytesHint, HEADER_BYTES + PeerTransport.BODY_BYTES_MAX);

@@ -113,7 +113,8 @@ public final class HostFence {
      * @param servedAt the tick at which the owner started serving
      * @param resetAt the tick of the volume's last reset
      */
-    public Verdict verdict(ProcessId ingress, long tick, long provenTick, long servedAt, long resetAt) {
+    public Verdict verdict(
+            ProcessId ingress, long tick, long provenTick, long servedAt, long resetAt) {
         if ((rules.has(Rule.TICK_EPOCH) && tick <= servedAt) || tick <= resetAt) {
             return Verdict.REFUSE;
         }
