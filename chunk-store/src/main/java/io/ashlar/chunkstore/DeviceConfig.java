@@ -131,14 +131,14 @@ public record DeviceConfig(
     }
 
     public DeviceConfig withQueue(QueuePolicy policy) {
-        return copy(policy, tickNanos);
+        return copy(openFilesMax, policy, tickNanos);
     }
 
     public DeviceConfig withTickNanos(long nanos) {
-        return copy(queue, nanos);
+        return copy(openFilesMax, queue, nanos);
     }
 
-    private DeviceConfig copy(QueuePolicy queue, long tickNanos) {
+    private DeviceConfig copy(int openFilesMax, QueuePolicy queue, long tickNanos) {
         return new DeviceConfig(
                 directory,
                 cluster,
@@ -159,23 +159,7 @@ public record DeviceConfig(
     }
 
     public DeviceConfig withOpenFilesMax(int files) {
-        return new DeviceConfig(
-                directory,
-                cluster,
-                node,
-                nativeDirectory,
-                capacityBytes,
-                reserveBytes,
-                journalBytes,
-                memtableBytes,
-                blockCacheBytes,
-                files,
-                readerThreads,
-                pendingMax,
-                pendingBytesMax,
-                queue,
-                tickNanos,
-                clock);
+        return copy(files, queue, tickNanos);
     }
 
     /** Sets RocksDB's memory limits. */

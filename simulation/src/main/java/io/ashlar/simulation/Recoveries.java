@@ -1,8 +1,10 @@
 package io.ashlar.simulation;
 
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.recovery.RecoveryPlan;
@@ -84,35 +86,33 @@ final class Recoveries {
     }
 
     /**
-     * Whether a power cut made the group continue from a shorter log, and a former member still has
-     * the longer one. The plan rightly reports that, and the ledger still checks that nothing else
-     * is lost.
+     * Whether power cuts have cost the group's members cached writes that another replica still
+     * has. The plan rightly reports that, and the ledger still checks that nothing else is lost.
      */
     private boolean hasLostCachedWrites(PgId group, List<Survey> surveys) {
+        PgConfig config = cluster.newest().placementGroups().get(group);
+        if (config == null || !cluster.options().cached()) {
+            return false;
+        }
+        List<DeviceId> members = config.members().values().stream().map(Member::device).toList();
+        boolean haveAllRebooted =
+                config.members().values().stream()
+                        .noneMatch(member ->
+                                member.bootId()
+                                        .equals(cluster.simNode(member.node()).record().bootId()));
         List<Survey.Replica> replicas =
                 surveys.stream()
                         .flatMap(survey -> survey.replicas().stream())
                         .filter(replica -> replica.group().equals(group))
                         .toList();
-        return cluster.invariants().hasLostCaches()
-                && replicas.stream()
-                        .anyMatch(newer ->
-                                replicas.stream()
-                                        .anyMatch(older ->
-                                                older.epoch() < epochOf(newer)
-                                                        && older.committed() > newer.sequence()));
-    }
-
-    /** A member continues its log in the group's epoch, even before that has an entry. */
-    private long epochOf(Survey.Replica replica) {
-        PgConfig config = cluster.newest().placementGroups().get(replica.group());
-        if (config == null) {
-            return replica.epoch();
-        }
-        boolean isMember =
-                config.members().values().stream()
-                        .anyMatch(member -> member.device().equals(replica.device()));
-        return isMember ? config.epoch() : replica.epoch();
+        long newest =
+                replicas.stream()
+                        .filter(replica -> members.contains(replica.device()))
+                        .mapToLong(Survey.Replica::sequence)
+                        .max()
+                        .orElse(0);
+        return (haveAllRebooted || cluster.invariants().hasLostCaches())
+                && replicas.stream().anyMatch(replica -> replica.committed() > newest);
     }
 
     private Survey survey(SimNode node, List<StoredReplicas> opened) {

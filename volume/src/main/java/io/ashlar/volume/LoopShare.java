@@ -11,8 +11,6 @@ import io.ashlar.common.VolumeId;
  * @param count the number of loops
  */
 public record LoopShare(int number, int count) {
-    /** The share of a node's only loop. */
-    public static final LoopShare WHOLE = new LoopShare(0, 1);
 
     /** Whether this loop runs the node-wide tasks. */
     public boolean isFirst() {

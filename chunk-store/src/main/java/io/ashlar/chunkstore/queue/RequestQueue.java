@@ -124,16 +124,8 @@ public final class RequestQueue<R extends Request, W extends Request> {
         writesHeldSince = nowNanos;
     }
 
-    public int readsWaiting() {
-        return reads.count();
-    }
-
     public long readBytesWaiting() {
         return reads.bytes();
-    }
-
-    public int writesWaiting() {
-        return writes.count();
     }
 
     public long writeBytesWaiting() {

@@ -437,6 +437,7 @@ public final class NodeAssembly implements AutoCloseable {
                         controlShard);
         opened("rebuild meter", rebuilds.start()::run);
         startApi(
+                repositories,
                 new Local(
                         self,
                         clock,
@@ -637,6 +638,7 @@ public final class NodeAssembly implements AutoCloseable {
     }
 
     private void startApi(
+            Repositories repositories,
             LocalNode local,
             MetadataClient metadata,
             Optional<ApiSecurity> security,
@@ -648,8 +650,7 @@ public final class NodeAssembly implements AutoCloseable {
                         local,
                         peers,
                         (name, link, token) -> new HttpPeerClient(name, link, token, clock),
-                        new Repositories(
-                                () -> local.keys().keys(), StoreLocation::open, env.clock()),
+                        repositories,
                         security);
         var diagnostics =
                 new Diagnostics(configuration.file(), configuration.log().file(), env.wallClock());
