@@ -32,10 +32,7 @@ public record Response(URI uri, int status, HttpHeaders headers, byte[] body) {
     public Optional<Schemas.Failure> failure() {
         try {
             return Optional.ofNullable(as(Schemas.Failure.class))
-                    .filter(failure ->
-                            failure.code() != null
-                                    && failure.message() != null
-                                    && failure.remedy() != null);
+                    .filter(failure -> failure.message() != null);
         } catch (JacksonException _) {
             return Optional.empty();
         }

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class DamageTest {
     /** A process that dies loses nothing, whether it was forced or cached. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void aProcessThatDiesLosesNothing(boolean isCompressed) throws IOException {
         long written = 0;
         int withTables = 0;
@@ -78,6 +80,7 @@ class DamageTest {
 
     /** A power cut takes any pages of what was cached; what is left has no gap. */
     @Test
+    @Tag("long")
     void cachedWritesEndWithTheFirstThatIsMissing() throws IOException {
         try (TestDevice device = formatted(false)) {
             for (long i = 1; i <= 40; i++) {

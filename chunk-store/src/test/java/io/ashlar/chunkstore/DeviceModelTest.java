@@ -20,6 +20,7 @@ class DeviceModelTest {
     @TempDir Path directory;
 
     @Test
+    @Tag("long")
     void neverServesWrongDataAndSurvivesAFullDisk() throws IOException {
         long seconds = Long.getLong("ashlar.model.seconds", 30);
         long firstSeed = Long.getLong("ashlar.model.seed", 1);

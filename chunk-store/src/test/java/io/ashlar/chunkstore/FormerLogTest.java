@@ -21,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -168,6 +169,7 @@ class FormerLogTest {
 
     /** A power cut in an append leaves part of it: the rest must come up by itself. */
     @Test
+    @Tag("long")
     void toleratesALogThatEndsAnywhere() throws Exception {
         Path image = imageWithWrites(20);
         long size = Files.size(newestWal(image));

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class ProcessDeathTest {
 
     /** SIGKILL at any time: what was acknowledged is there, and nothing is there in part. */
     @Test
+    @Tag("long")
     void killedProcessLosesNothingAcknowledged() throws Exception {
         for (int count : new int[] {3, 400, 1500}) {
             Process process = start("true");

@@ -104,7 +104,7 @@ final class Help {
             return "there is no option '" + first + "' here" + hint;
         }
         return command.getSubcommands().isEmpty()
-                ? "'" + first + "' is more than this command takes"
+                ? "'" + first + "' is an unexpected argument"
                 : noCommand(command, first) + hint;
     }
 }

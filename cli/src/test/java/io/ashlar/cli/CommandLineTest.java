@@ -216,7 +216,7 @@ class CommandLineTest {
         assertThat(ashlar("volume", "list", "--lable", "a=b")).isEqualTo(2);
         assertThat(err.toString()).contains("there is no option '--lable' here");
         assertThat(ashlar("volume", "rename", "a", "b", "c")).isEqualTo(2);
-        assertThat(err.toString()).contains("'c' is more than this command takes");
+        assertThat(err.toString()).contains("'c' is an unexpected argument");
         assertThat(ashlar("volume", "label", "demo", "gold")).isEqualTo(2);
         assertThat(err.toString()).contains("'gold' is not a label; write KEY=VALUE");
         assertThat(ashlar("volume", "qos", "demo", "--iops", "0")).isEqualTo(2);

@@ -63,6 +63,7 @@ class DocumentationTest {
         try (Stream<Path> modules = Files.list(ROOT)) {
             for (Path module : modules.filter(m -> Files.exists(m.resolve("pom.xml"))).toList()) {
                 java.addAll(files(module.resolve("src"), ".java"));
+                java.addAll(files(module.resolve("src/main/openapi"), ".mustache"));
             }
         }
         sources = java;

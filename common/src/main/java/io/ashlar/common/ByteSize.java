@@ -40,7 +40,7 @@ public final class ByteSize {
         String part = matcher.group(2);
         if (part != null && shift == 0) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is no whole number of bytes; add a unit, as in 1.5GiB");
+                    "'" + text + "' is not a whole number of bytes; add a unit, as in 1.5GiB");
         }
         BigDecimal number = new BigDecimal(matcher.group(1) + (part == null ? "" : part));
         BigDecimal bytes = number.multiply(BigDecimal.valueOf(1L << shift));

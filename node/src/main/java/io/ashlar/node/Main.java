@@ -55,7 +55,7 @@ public final class Main {
             return;
         } catch (RuntimeException | Error e) {
             LOG.error("the node cannot start", e);
-            System.err.println("ashlar-node: the node cannot start, which is a bug: " + e);
+            System.err.println("ashlar-node: the node cannot start, because of a bug: " + e);
             Logging.stop();
             Runtime.getRuntime().halt(OperatorException.EXIT_START);
             return;

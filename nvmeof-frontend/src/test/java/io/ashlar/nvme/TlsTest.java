@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.bouncycastle.tls.TlsClientProtocol;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +78,7 @@ class TlsTest {
         "0,32,1,true",
         "0,48,0,false"
     })
+    @Tag("long")
     void dataIsWrittenAndReadWithEveryKindOfKey(
             int hash, int bytes, int version, boolean isOldLibnvme) throws IOException {
         NvmeKey key = key(hash, bytes, 3);

@@ -64,6 +64,10 @@ final class Recoveries {
                     "recovery",
                     "all disks were surveyed, but " + withLoss + " would lose writes: " + surveys);
         }
+        if (!plan.groupsWithLoss().isEmpty()) {
+            world.trace("the operator accepts no data loss, and starts the nodes as they are");
+            return;
+        }
         ControlState state = plan.state();
         state.recovery()
                 .held()
@@ -87,7 +91,7 @@ final class Recoveries {
 
     /**
      * Whether power cuts have cost the group's members cached writes that another replica still
-     * has. The plan rightly reports that, and the ledger still checks that nothing else is lost.
+     * has. The plan rightly reports that.
      */
     private boolean hasLostCachedWrites(PgId group, List<Survey> surveys) {
         PgConfig config = cluster.newest().placementGroups().get(group);

@@ -1,6 +1,7 @@
 package io.ashlar.simulation;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Volumes whose durability is {@code replicated}, while power goes on one node or on all. */
@@ -8,6 +9,7 @@ final class CachedWritesTest {
     private static final int SEEDS = Integer.getInteger("sim.cached", 60);
 
     @Test
+    @Tag("long")
     void whatWasFlushedOrOneLossOfPowerCannotTakeIsThere() {
         // Databases and file systems rely on their flushes, and on nothing else.
         Cores.inOrder(

@@ -1,6 +1,7 @@
 package io.ashlar.simulation;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -12,6 +13,7 @@ final class ComparingTest {
     private static final int SEEDS = Integer.getInteger("sim.comparing", 40);
 
     @Test
+    @Tag("long")
     void repeatedComparisonsAreAnsweredTruly() {
         // A repetition that miscompares takes a datastore offline; a second command that is taken
         // for a repetition gives two hosts one lock.
@@ -19,6 +21,7 @@ final class ComparingTest {
     }
 
     @Test
+    @Tag("long")
     void repeatedComparisonsAreAnsweredTrulyOverIscsi() {
         // The same through the sessions that ship, where ExpStatSN says what was delivered.
         run(Scenario.COMPARING_ISCSI);

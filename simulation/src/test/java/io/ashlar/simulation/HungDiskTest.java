@@ -17,6 +17,7 @@ import io.ashlar.simulation.world.SimWorld;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A disk that hangs and reports no error: its node is heard, and stores nothing. */
@@ -26,12 +27,14 @@ final class HungDiskTest {
     private static final long PATIENCE = 20 * SimWorld.SECOND;
 
     @Test
+    @Tag("long")
     void hostsDoNotWaitForASecondarysDisk() {
         // Protects everybody who writes to a group from one disk of three.
         write(false);
     }
 
     @Test
+    @Tag("long")
     void hostsDoNotWaitForThePrimarysDisk() {
         // The same where nobody can take the lead from it by itself.
         write(true);

@@ -8,6 +8,7 @@ import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimWorld;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,7 @@ final class ReconcileMemoryTest {
     /** Protects liveness: with room for one read per disk, all groups recover from any faults. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    @Tag("long")
     void theSmallestBudgetBlocksNoGroupForGood(long seed) {
         ReplicationSettings settings = ReplicationProgram.settings(seed).withReconcileBytes(1);
         Options options = Options.random(seed).withPowerCut(true);

@@ -7,6 +7,7 @@ import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** F6: a volume moves from host to host, while owners move and die and views lag. */
@@ -14,6 +15,7 @@ final class RemappedVolumeTest {
     private static final int SEEDS = Integer.getInteger("sim.remapped", 20);
 
     @Test
+    @Tag("long")
     void anUnmappedHostHasNoAccessAndTheNextOneHas() {
         List<Long> tenures = new ArrayList<>();
         Cores.inOrder(

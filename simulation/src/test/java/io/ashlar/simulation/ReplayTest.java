@@ -3,6 +3,7 @@ package io.ashlar.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ReplayTest {
     @ParameterizedTest
     @EnumSource(Program.class)
+    @Tag("long")
     void aSeedReplaysLineByLine(Program program) {
         replays(Run.of(1, program));
         replays(new Run(2, program, Scenario.EVERYTHING, null));

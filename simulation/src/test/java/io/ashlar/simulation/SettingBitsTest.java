@@ -1,6 +1,7 @@
 package io.ashlar.simulation;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -13,6 +14,7 @@ final class SettingBitsTest {
 
     @ParameterizedTest
     @EnumSource(Program.class)
+    @Tag("long")
     void bitsAreSetOnceAndNoOthersAreTouched(Program program) {
         // A copy that comes late sets bits that were cleared since; one that is not one step takes
         // a neighbour's sector back.

@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,7 @@ final class SlowComponentTest {
 
     @ParameterizedTest
     @CsvSource({"1, 3, 0", "3, 6, 3"})
+    @Tag("long")
     void aSlowNodeIsNamedAndAvoided(long seed, int nodes, int leader) {
         // Protects every volume from one node that stops for 0.7 s of each second.
         start(seed, new Options.Cluster(nodes, 1, 3, 2, 4));

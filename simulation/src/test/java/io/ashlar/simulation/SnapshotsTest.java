@@ -1,6 +1,7 @@
 package io.ashlar.simulation;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -12,12 +13,14 @@ final class SnapshotsTest {
     private static final int SEEDS = Integer.getInteger("sim.snapshots", 60);
 
     @Test
+    @Tag("long")
     void snapshotsAreOfOneMomentAndNeverChange() {
         // Who restores one must find what was acknowledged by then, of all volumes together.
         run(Program.VOLUMES, Scenario.SNAPSHOTS, SEEDS);
     }
 
     @Test
+    @Tag("long")
     void clonesAndRollbacksShowWhatMemorySays() {
         // A clone is somebody's only copy; nobody else would notice that it shows something else.
         run(Program.GROUPS, Scenario.GRAFTS, SEEDS / 2);

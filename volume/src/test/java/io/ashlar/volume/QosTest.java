@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -109,6 +110,7 @@ class QosTest {
         "1000, 20971520, 262144, 16, 80",
         "100, 0, 1048576, 4, 100"
     })
+    @Tag("long")
     void theRateIsTheLimit(long iops, long bytes, int length, int depth, double expected) {
         long unlimited = (long) (5 * expected);
         world.storage.delay = _ -> depth * SECOND / unlimited;

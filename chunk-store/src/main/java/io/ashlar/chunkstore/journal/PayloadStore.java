@@ -211,7 +211,7 @@ public final class PayloadStore implements AutoCloseable {
         int pages = Superblock.COUNT + journalPages + FreePages.REGION_PAGES;
         if (!file.extend(0, pages)) {
             throw new IOException(
-                    "No space left on device: " + (pages >> 8) + " MiB are needed to begin with");
+                    "No space left on device: " + (pages >> 8) + " MiB are needed initially");
         }
         Journal.create(file, tag, journalPages);
     }

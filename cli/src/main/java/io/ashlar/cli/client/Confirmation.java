@@ -78,7 +78,7 @@ public final class Confirmation {
             }
             return;
         }
-        String answer = console.readLine("This will %s. Go on? [y/N] ", action.what());
+        String answer = console.readLine("This will %s. Continue? [y/N] ", action.what());
         if (answer == null || !answer.strip().toLowerCase(java.util.Locale.ROOT).startsWith("y")) {
             throw CliException.failed("not done");
         }

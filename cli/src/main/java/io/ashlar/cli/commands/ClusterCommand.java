@@ -127,7 +127,7 @@ public final class ClusterCommand {
     private static String text(Schemas.Settings settings) {
         return "away            "
                 + (settings.awaySeconds() == null ? "?" : TimeSpan.format(settings.awaySeconds()))
-                + " until the copies of a silent node are made anew elsewhere\n"
+                + " until the replicas of a node that is down are rebuilt elsewhere\n"
                 + "moves-per-node  "
                 + settings.movesPerNode()
                 + " groups at a time\n"

@@ -88,6 +88,6 @@ public final class DeviceCommand {
                                 + device
                                 + " on node "
                                 + node
-                                + "; 'ashlar status' shows how its copies are made\n");
+                                + "; 'ashlar status' shows the rebuild\n");
     }
 }

@@ -29,7 +29,9 @@ public final class JobCommand {
         List<Schemas.Job> shown = jobs.stream().filter(job -> all || job.ended() == null).toList();
         int ended = jobs.size() - shown.size();
         return (shown.isEmpty() ? "no job is open\n" : table(shown))
-                + (ended == 0 ? "" : ended + " ended lately; 'ashlar job list --all' shows them\n");
+                + (ended == 0
+                        ? ""
+                        : ended + " ended recently; 'ashlar job list --all' shows them\n");
     }
 
     @Command(name = "show", description = "Show one job.")
@@ -84,7 +86,7 @@ public final class JobCommand {
                             + JobText.what(job)
                             + "; 'ashlar job show "
                             + job.id()
-                            + "' tells how far it is\n";
+                            + "' shows its progress\n";
                 });
     }
 

@@ -101,7 +101,7 @@ public final class NodeCommand {
     void cordon(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
-        setState(connection, node, "CORDONED", "is cordoned: it gets nothing new");
+        setState(connection, node, "CORDONED", "is cordoned: it gets no new replicas");
     }
 
     @Command(
@@ -114,7 +114,7 @@ public final class NodeCommand {
     void drain(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
-        setState(connection, node, "DRAINING", "drains; 'ashlar job list' tells how far it is");
+        setState(connection, node, "DRAINING", "drains; 'ashlar job list' shows its progress");
     }
 
     @Command(

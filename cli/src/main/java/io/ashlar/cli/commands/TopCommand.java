@@ -152,7 +152,7 @@ public final class TopCommand implements Callable<Integer> {
                         LocalTime.now().truncatedTo(ChronoUnit.SECONDS),
                         activity.seconds(),
                         volumes.render(width, EXPENDABLE),
-                        hidden == 0 ? "" : "and " + hidden + " quieter ones; see --rows\n",
+                        hidden == 0 ? "" : "and " + hidden + " less active ones; see --rows\n",
                         nodes.render(width, EXPENDABLE));
     }
 

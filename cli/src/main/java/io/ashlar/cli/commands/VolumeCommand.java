@@ -293,7 +293,7 @@ public final class VolumeCommand {
                 new Schemas.ResizeVolume(
                         size, null, shrink ? true : null, discardData ? true : null);
         if (shrink || confirmation.isDryRun()) {
-            String without = discardData ? ", without what it has beyond that" : "";
+            String without = discardData ? ", and discard its data beyond that size" : "";
             confirmation.change(
                     connection,
                     new Confirmation.Action(
@@ -524,11 +524,12 @@ public final class VolumeCommand {
         confirmation.change(
                 connection,
                 new Confirmation.Action(
-                        "let others write to volume " + name + ", whoever holds it", false),
+                        "let others write to volume " + name + ", regardless of its reservation",
+                        false),
                 "DELETE",
                 PATH + ClusterClient.segment(name) + "/reservations",
                 null,
-                _ -> "volume " + name + " is reserved by nobody\n");
+                _ -> "volume " + name + " has no reservation\n");
     }
 
     @Command(
@@ -544,7 +545,10 @@ public final class VolumeCommand {
         confirmation.change(
                 connection,
                 new Confirmation.Action(
-                        "let hosts write to volume " + name + ", though one forbade it", false),
+                        "let hosts write to volume "
+                                + name
+                                + ", although a host has write-protected it",
+                        false),
                 "DELETE",
                 PATH + ClusterClient.segment(name) + "/write-protection",
                 null,

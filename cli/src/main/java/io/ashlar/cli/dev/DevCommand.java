@@ -199,7 +199,7 @@ public final class DevCommand implements Runnable {
         if (detach) {
             boolean isUsual = directory.equals(DIRECTORY_DEFAULT);
             out.printf(
-                    "It runs on. 'ashlar dev stop%s' ends it.%n",
+                    "It keeps running. 'ashlar dev stop%s' ends it.%n",
                     isUsual ? "" : " --dir " + directory);
             out.flush();
         } else {
@@ -397,7 +397,7 @@ public final class DevCommand implements Runnable {
         } catch (IOException e) {
             throw CliException.failed("no node can be added: " + e.getMessage());
         }
-        say("node " + number + " is started; 'ashlar node show " + number + "' tells its share");
+        say("node " + number + " is started; 'ashlar node show " + number + "' shows its replicas");
     }
 
     @Command(
@@ -410,7 +410,7 @@ public final class DevCommand implements Runnable {
         if (node.process().isPresent()) {
             throw CliException.failed("node " + number + " runs; stop or kill it first");
         }
-        var deed = new Confirmation.Action("lose all that is on node " + number, false);
+        var deed = new Confirmation.Action("delete all data of node " + number, false);
         if (confirmation.isDryRun()) {
             say(Confirmation.would(deed).strip());
             return;
@@ -419,7 +419,8 @@ public final class DevCommand implements Runnable {
         try {
             node.wipe();
         } catch (IOException e) {
-            throw CliException.failed("node " + number + " is wiped in part: " + e.getMessage());
+            throw CliException.failed(
+                    "node " + number + " is only partly wiped: " + e.getMessage());
         }
         say("node " + number + " has lost its data; 'ashlar dev start-node' has it rebuilt");
     }

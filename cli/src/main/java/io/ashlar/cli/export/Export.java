@@ -235,7 +235,7 @@ final class Export {
                 part
                         + " is of "
                         + snapshot
-                        + ", which it needs to go on: "
+                        + ", which it needs to continue: "
                         + why
                         + "; if that snapshot is gone, remove "
                         + part
@@ -340,7 +340,10 @@ final class Export {
         try {
             Begun begun = format == Format.stream ? begunStream(part) : begunRaw(part);
             if (begun == null) {
-                err.println("ashlar: " + part + " had hardly begun, so the export starts over");
+                err.println(
+                        "ashlar: "
+                                + part
+                                + " has too little data to resume, so the export starts over");
                 err.flush();
             }
             if (begun != null && named != null && !named.equals(begun.snapshot())) {

@@ -51,7 +51,7 @@ record HeapSize(long wantedBytes, long bytes) {
             return Optional.empty();
         }
         return Optional.of(
-                "these disks call for a heap of %s, and this machine has memory for %s; give it %s"
+                "these disks need a heap of %s, and this machine has memory for %s; give it %s"
                         .formatted(
                                 ByteSize.format(wantedBytes),
                                 ByteSize.format(bytes),

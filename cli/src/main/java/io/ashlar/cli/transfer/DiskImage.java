@@ -181,7 +181,7 @@ final class DiskImage {
         }
         String how;
         if (inner == ImageKind.OVA) {
-            how = "so unpack it on its way: " + unpack + " | " + typed.with("-");
+            how = "so decompress it in a pipeline: " + unpack + " | " + typed.with("-");
         } else if (inner == ImageKind.TAR) {
             how =
                     "not a disk; unpack it, and import the disk that is in it: "
@@ -201,7 +201,7 @@ final class DiskImage {
         } else {
             boolean hasSize = file == null || typed.hasSize();
             how =
-                    "so unpack it on its way: "
+                    "so decompress it in a pipeline: "
                             + unpack
                             + " | "
                             + typed.with("-")

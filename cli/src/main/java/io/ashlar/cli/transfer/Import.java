@@ -247,7 +247,7 @@ final class Import {
                         : contents.bytes() < 0 ? null : (Long) contents.bytes();
         if (bytes == null) {
             throw CliException.failed(
-                    contents.name() + " does not tell how large the volume is to be; add --size");
+                    contents.name() + " does not state the size of the volume; add --size");
         }
         long whole = ImportTarget.wholeBlocks(bytes);
         if (contents.bytes() > whole) {

@@ -37,7 +37,7 @@ public record ChapSecrets(Secret initiator, Optional<Secret> target) {
                             + BYTES_MIN
                             + " to "
                             + BYTES_MAX
-                            + " printable ASCII letters without spaces; choose another");
+                            + " printable ASCII characters without spaces; choose another");
         }
         return target.filter(initiator::equals)
                 .map(_ ->

@@ -66,10 +66,10 @@ public final class KeyFile {
             if (!others.isEmpty()) {
                 throw new KeyFileException(
                         file
-                                + ": others than its owner may use it; 'chmod 600' it, and rotate the keys if they could read it");
+                                + ": it is accessible to other users; 'chmod 600' it, and rotate the keys if they could read it");
             }
             if (Files.size(file) > BYTES_MAX) {
-                throw new KeyFileException(file + ": is no key file; name another");
+                throw new KeyFileException(file + ": is not a key file; name another");
             }
             return SavedText.decode(Files.readAllBytes(file));
         } catch (NoSuchFileException e) {
@@ -78,7 +78,7 @@ public final class KeyFile {
                             + ": no such file; put the cluster's key file there, or make the first"
                             + " one with 'ashlar key create'");
         } catch (AccessDeniedException e) {
-            throw new KeyFileException(file + ": may not be read; make it this user's own");
+            throw new KeyFileException(file + ": may not be read; change its owner to this user");
         } catch (IOException | UnsupportedOperationException e) {
             throw new KeyFileException(file + ": cannot be read: " + Reason.of(e) + "; restore it");
         }
@@ -96,7 +96,7 @@ public final class KeyFile {
             if (key == null) {
                 // The line is not included in the message: it may be a key.
                 throw new KeyFileException(
-                        file + ":" + number + ": is no key with its id; restore the file");
+                        file + ":" + number + ": is not a key with its id; restore the file");
             }
             if (keys.contains(key)) {
                 throw new KeyFileException(file + ":" + number + ": is there twice; remove it");

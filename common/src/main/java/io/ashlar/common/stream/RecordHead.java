@@ -60,7 +60,7 @@ record RecordHead(int kind, long offset, long length, int bodyBytes, int bodyChe
         RecordHead result =
                 new RecordHead(kind >>> 24, in.getLong(), in.getLong(), in.getInt(), in.getInt());
         if ((kind & 0xFF_FFFF) != 0 || result.bodyBytes < 0 || result.bodyBytes > BODY_BYTES_MAX) {
-            throw new WireFormatException("a record makes no sense: " + result);
+            throw new WireFormatException("a record is invalid: " + result);
         }
         return result;
     }

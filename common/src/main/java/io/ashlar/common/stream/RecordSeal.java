@@ -81,7 +81,7 @@ final class RecordSeal {
             begin(Cipher.DECRYPT_MODE, java.util.Arrays.copyOf(box, NONCE_BYTES), place);
             return cipher.doFinal(box, NONCE_BYTES, box.length - NONCE_BYTES);
         } catch (AEADBadTagException e) {
-            throw new WireFormatException("a record is not what was sealed");
+            throw new WireFormatException("a record fails authentication");
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("AES-GCM cannot decrypt", e);
         }

@@ -111,7 +111,7 @@ public record StreamHeader(
                 Wire.readBoolean(in) ? Optional.of(readSnapshot(in)) : Optional.empty();
         Optional<Sealed> key = version == SEALED ? Optional.of(readKey(in)) : Optional.empty();
         if (in.isReadable() || volumeBytes <= 0 || volumeBytes % Sizes.BLOCK_BYTES != 0) {
-            throw new WireFormatException("its header makes no sense");
+            throw new WireFormatException("its header is invalid");
         }
         return new StreamHeader(
                 stream, createdMillis, volumeBytes, logicalBlockBytes, volume, snapshot, base, key);

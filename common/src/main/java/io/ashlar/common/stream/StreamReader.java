@@ -112,7 +112,8 @@ public final class StreamReader {
                 switch (head.kind()) {
                     case RecordHead.DATA -> {
                         if (head.length() != body.length) {
-                            throw new WireFormatException("data of another length than it says");
+                            throw new WireFormatException(
+                                    "the data's length differs from the stated length");
                         }
                         totals.addPart(RecordHead.DATA, head.offset(), head.length());
                         yield new StreamRecord.Data(head.offset(), Payload.of(body));
@@ -126,7 +127,7 @@ public final class StreamReader {
                     }
                     case RecordHead.END -> {
                         if (!Arrays.equals(body, totals.end())) {
-                            throw new WireFormatException("something is missing, or was changed");
+                            throw new WireFormatException("data is missing or was modified");
                         }
                         yield new StreamRecord.End();
                     }

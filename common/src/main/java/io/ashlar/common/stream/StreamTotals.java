@@ -58,7 +58,7 @@ final class StreamTotals {
                             + length
                             + " bytes at "
                             + offset
-                            + " does not follow on one that ends at "
+                            + " does not follow the one that ends at "
                             + position
                             + " in "
                             + volumeBytes);

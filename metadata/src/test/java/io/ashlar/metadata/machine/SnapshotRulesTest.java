@@ -23,6 +23,7 @@ import io.ashlar.metadata.volumes.VolumeLayers;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What snapshots, rollbacks and clones show, and what keeps their data from being deleted. */
@@ -258,6 +259,7 @@ class SnapshotRulesTest {
 
     /** Protects every node's start: a state with more could not be read again. */
     @Test
+    @Tag("long")
     void aGroupDoesNotBringTheClusterOverItsLimit() {
         List<VolumeId> many = new java.util.ArrayList<>();
         for (int i = 0; i < Limits.SNAPSHOTS_MAX / Limits.SNAPSHOTS_PER_VOLUME_MAX; i++) {

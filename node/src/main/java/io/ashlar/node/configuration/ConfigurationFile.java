@@ -97,7 +97,7 @@ public final class ConfigurationFile {
             String line = number == 0 ? "" : ":" + number;
             String problem = String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("");
             throw OperatorException.configuration(
-                    file + line + ": is not correct YAML: " + problem + "; correct that line");
+                    file + line + ": is not valid YAML: " + problem + "; correct that line");
         }
     }
 
@@ -400,7 +400,7 @@ public final class ConfigurationFile {
             if (other != null) {
                 throw top.wrong(
                         "addresses." + key,
-                        address + " is also addresses." + other + "; take another port");
+                        address + " is also addresses." + other + "; choose another port");
             }
         });
     }

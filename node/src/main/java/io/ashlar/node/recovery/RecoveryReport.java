@@ -62,7 +62,7 @@ final class RecoveryReport {
             lines.add(
                     "  - writes that only "
                             + nodes(plan.absentNodes())
-                            + " received, if the cluster went on without the surveyed nodes");
+                            + " received, if the cluster continued without the surveyed nodes");
         }
         lineage.diverged().forEach(other -> lines.addAll(losses(other, state)));
         if (!plan.groupsWithLoss().isEmpty()) {

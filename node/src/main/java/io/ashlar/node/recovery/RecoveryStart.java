@@ -69,7 +69,7 @@ public record RecoveryStart(
             throw OperatorException.start(
                     "no surveyed node has an up-to-date replica of "
                             + RecoveryReport.groups(plan.groupsWithLoss())
-                            + "; add the other nodes' disks with --survey, or go on without their data with --accept-data-loss");
+                            + "; add the other nodes' disks with --survey, or continue without their data with --accept-data-loss");
         }
         if (!isDryRun) {
             node.begin(plan.state());

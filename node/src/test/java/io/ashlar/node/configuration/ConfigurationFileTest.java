@@ -204,7 +204,10 @@ class ConfigurationFileTest {
                         "is not an address that others can connect"),
                 wrong("127.0.0.1:3260", "127.0.0.1:70000", "port '70000' is not in 1 to 65535"),
                 wrong("127.0.0.1:3260", "::1:3260", "write an IPv6 address in brackets"),
-                wrong("127.0.0.1:7460", "127.0.0.1:3260", "is also addresses.iscsi; take another"),
+                wrong(
+                        "127.0.0.1:7460",
+                        "127.0.0.1:3260",
+                        "is also addresses.iscsi; choose another"),
                 wrong("  data: '127.0.0.1:7460'\n", "", "addresses.data: missing; add an address"),
                 wrong("  data: '", "  dta: 'x'\n  data: '", "addresses.dta: unknown key"),
                 wrong("{node: 3, raft", "{node: 2, raft", "voters: names node 2 twice"),
@@ -261,8 +264,8 @@ class ConfigurationFileTest {
                         "keyFile:",
                         "transport: ucx\nsecurity: {directory: tls}\nkeyFile:",
                         "transport: UCX does not encrypt"),
-                wrong("node: 1\n", "node: 1\nnode: 2\n", "is not correct YAML"),
-                wrong("addresses:\n", "addresses: [\n", "is not correct YAML"));
+                wrong("node: 1\n", "node: 1\nnode: 2\n", "is not valid YAML"),
+                wrong("addresses:\n", "addresses: [\n", "is not valid YAML"));
     }
 
     private static Arguments wrong(String right, String wrong, String complaint) {

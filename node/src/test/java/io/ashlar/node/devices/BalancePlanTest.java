@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plans even out the fill with few moves, end, and never fill a device up. */
@@ -118,6 +119,7 @@ class BalancePlanTest {
     }
 
     @Test
+    @Tag("long")
     void mixedDisksEndEquallyFull() {
         for (long seed = 0; seed < 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

@@ -41,6 +41,7 @@ final class RackBalanceTest {
 
     @ParameterizedTest(name = "to {0} replicas")
     @CsvSource({"2, 0", "4, 1"})
+    @Tag("long")
     void aChangeOfReplicasCopiesLittleMoreThanTheNewOnes(int replicas, int copiesPerGroup) {
         ModelRack rack = new ModelRack(12);
         rack.setReplicas(replicas);

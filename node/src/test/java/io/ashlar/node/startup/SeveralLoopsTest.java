@@ -53,6 +53,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,7 @@ final class SeveralLoopsTest {
      * has gone, with a volume that it owned and groups that it led.
      */
     @Test
+    @Tag("long")
     void hostsReadWhatTheyWroteWhateverBreaks() {
         metadata.apply(new ClusterCommand.InitializeCluster(Fixtures.CLUSTER));
         List<Node> nodes = new ArrayList<>();

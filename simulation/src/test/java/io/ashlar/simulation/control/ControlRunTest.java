@@ -71,6 +71,7 @@ final class ControlRunTest {
     }
 
     @Test
+    @Tag("long")
     void aSeedAlwaysGivesTheSameRun() {
         assertThat(times()).isEqualTo(times());
     }

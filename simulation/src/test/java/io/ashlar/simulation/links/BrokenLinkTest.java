@@ -21,6 +21,7 @@ import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.rules.FenceRules;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -42,6 +43,7 @@ final class BrokenLinkTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void everythingIsServedSoonAfterAndKeepsItsCopies(Cut cut) {
         // Protects hosts from a cluster in which nobody is at fault, and no path works.
         for (long seed = SEED; seed < SEED + 6; seed++) {

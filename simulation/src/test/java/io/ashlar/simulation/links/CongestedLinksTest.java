@@ -6,6 +6,7 @@ import io.ashlar.simulation.Run;
 import io.ashlar.simulation.Simulation;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -19,6 +20,7 @@ final class CongestedLinksTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void clustersStayCorrectAndRecover(Program program) {
         LongStream.rangeClosed(1, SEEDS)
                 .forEach(seed -> {

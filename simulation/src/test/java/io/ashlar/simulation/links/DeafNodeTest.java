@@ -17,6 +17,7 @@ import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.rules.FenceRules;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ final class DeafNodeTest {
     @ParameterizedTest
     @ValueSource(
             longs = {SEED, SEED + 1, SEED + 2, SEED + 3, SEED + 4, SEED + 5, SEED + 6, SEED + 7})
+    @Tag("long")
     void othersTakeOverFromADeafNodeAndNobodyElseIsTakenOut(long seed) {
         // Protects hosts that reach the other nodes, and copies that are well.
         run(seed, true, PgRules.ALL, FenceRules.ALL);

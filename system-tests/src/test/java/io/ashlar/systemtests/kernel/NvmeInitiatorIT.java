@@ -30,6 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(WithLab.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("needs.root")
+@Tag("kernel")
 final class NvmeInitiatorIT {
     private static final String HOST = "iqn.2001-04.org.example:with-nvme";
     private static final String NQN = "nqn.2014-08.org.example:uuid:2f0a1c5e-6f0b-4a43-9d55";

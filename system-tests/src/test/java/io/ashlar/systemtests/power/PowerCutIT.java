@@ -23,6 +23,7 @@ import tools.jackson.databind.JsonNode;
 /** The whole rack loses its power, again and again; {@code -Dashlar.cuts=50} for a long run. */
 @Order(61)
 @Tag("needs.root")
+@Tag("faults")
 final class PowerCutIT {
     private static final Path DIRECTORY =
             Path.of(System.getProperty("ashlar.target"), "power").toAbsolutePath().normalize();
@@ -72,7 +73,6 @@ final class PowerCutIT {
     }
 
     @Test
-    @Tag("faults")
     void whatWasAcknowledgedSurvivesOneLossAfterAnother() throws Exception {
         // Protects a disk that has recovered before, and a cached volume that is written alone.
         cut(CUTS);

@@ -24,6 +24,7 @@ import tools.jackson.databind.JsonNode;
 /** Snapshots are taken, cloned and deleted while hosts write. */
 @Order(37)
 @ExtendWith(WithCluster.class)
+@Tag("volumes")
 final class SnapshotsIT {
     private static final int SNAPSHOTS = 50;
     private static final int TIMED = 100;
@@ -170,7 +171,6 @@ final class SnapshotsIT {
     }
 
     @Test
-    @Tag("volumes")
     void hostsHardlyNoticeThatSnapshotsComeAndGo(DevCluster cluster) throws Exception {
         // Protects who takes one each minute: it is a moment's pause, and its end is none.
         int lun = cluster.volume("often", "128MiB");

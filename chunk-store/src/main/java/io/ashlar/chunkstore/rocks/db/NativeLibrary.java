@@ -58,7 +58,7 @@ public final class NativeLibrary {
             throw new DeviceException(
                     "cannot load RocksDB's native library: "
                             + e.getMessage()
-                            + "; install libstdc++, and see that the file system of that file is"
+                            + "; install libstdc++, and check that the file system of that file is"
                             + " not mounted noexec",
                     e);
         }

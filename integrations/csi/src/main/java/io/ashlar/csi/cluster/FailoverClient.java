@@ -150,6 +150,7 @@ public final class FailoverClient {
     static Schemas.Failure transientFailure(Response response) throws IOException {
         Schemas.Failure failure =
                 response.failure()
+                        .filter(each -> each.code() != null && each.remedy() != null)
                         .orElseThrow(() ->
                                 new IOException(
                                         "the response with status "
