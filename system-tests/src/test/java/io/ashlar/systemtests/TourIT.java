@@ -62,13 +62,15 @@ final class TourIT {
     @Order(1)
     void libiscsiReadsAndWritesThroughEveryNode() throws Exception {
         north.run("ashlar volume create scratch --size 16MiB --any-host");
+        int lun = north.lun("scratch");
         for (int node = 1; node <= DevCluster.NODES; node++) {
-            String url = north.cluster.url(node, north.lun("scratch"));
-            assertThat(
-                            north.run(
-                                    "iscsi-test-cu --dataloss --test=SCSI.Write16.Simple,SCSI.Read16.Simple "
-                                            + url))
-                    .containsPattern("tests +2 +2 +2 +0");
+            String url = north.cluster.url(node, lun);
+            assertThat(north.run("iscsi-inq " + url)).contains("DIRECT_ACCESS");
+            // QEMU uses libiscsi. It reads what was written through the node before, which is zeros
+            // at first.
+            north.run(
+                    "qemu-io -f raw -c 'read -P %s 0 1M' -c 'write -P %s 0 1M' %s"
+                            .formatted(node - 1, node, url));
         }
     }
 
