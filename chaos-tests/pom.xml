@@ -19,6 +19,7 @@
     <dependency><groupId>org.clojure</groupId><artifactId>tools.cli</artifactId><version>${clojure.tools-cli.version}</version></dependency>
     <dependency><groupId>org.clojure</groupId><artifactId>tools.analyzer.jvm</artifactId><version>${clojure.tools-analyzer.version}</version><scope>test</scope></dependency>
     <!-- For the classes of system-tests: a test jar brings no dependencies. -->
+    <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-api</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>
