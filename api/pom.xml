@@ -24,7 +24,6 @@
               <configurationFile>${project.basedir}/src/main/openapi/config.yaml</configurationFile>
               <templateDirectory>${project.basedir}/src/main/openapi</templateDirectory>
               <ignoreFileOverride>${project.basedir}/src/main/openapi/ignore</ignoreFileOverride>
-              <quiet>true</quiet>
               <generateApis>false</generateApis>
               <generateModelDocumentation>false</generateModelDocumentation>
               <generateModelTests>false</generateModelTests>

@@ -7,6 +7,7 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.state.ControlState;
@@ -20,6 +21,7 @@ import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -107,7 +109,7 @@ final class Recoveries {
         List<Survey.Replica> replicas =
                 surveys.stream()
                         .flatMap(survey -> survey.replicas().stream())
-                        .filter(replica -> replica.group().equals(group))
+                        .filter(replica -> holds(replica, group))
                         .toList();
         long newest =
                 replicas.stream()
@@ -117,6 +119,13 @@ final class Recoveries {
                         .orElse(0);
         return (haveAllRebooted || cluster.invariants().hasLostCaches())
                 && replicas.stream().anyMatch(replica -> replica.committed() > newest);
+    }
+
+    /** A replica that has missed a split also holds the children of its group. */
+    private boolean holds(Survey.Replica replica, PgId group) {
+        Pool pool = Objects.requireNonNull(cluster.newest().pools().get(group.pool()));
+        int count = Math.max(replica.groupCount(), pool.striping().initial());
+        return replica.group().equals(new PgId(group.pool(), group.index() % count));
     }
 
     private Survey survey(SimNode node, List<StoredReplicas> opened) {
