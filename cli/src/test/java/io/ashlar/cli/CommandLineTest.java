@@ -300,7 +300,7 @@ class CommandLineTest {
         assertThat(ashlar("top", "--once", "--rows", "1", "--api", api)).isZero();
         assertThat(out.toString())
                 .containsPattern("db +node 2 +3 +1234 +5\\.0 +0\\.50 +12\\.3[45] +0")
-                .contains("and 1 quieter ones")
+                .contains("and 1 less active ones")
                 .doesNotContain("calm");
         assertThat(ashlar("top", "--once", "-o", "json", "--api", api)).isZero();
         assertThat(out.toString()).contains("\"calm\"");
@@ -596,7 +596,7 @@ class CommandLineTest {
                         + " \"started\": \"x\", \"ended\": \"y\"}";
         answers.put("/v1/jobs", "[" + job + "]");
         assertThat(ashlar("job", "list", "--api", api)).isZero();
-        assertThat(out.toString()).contains("no job is open", "1 ended lately", "--all");
+        assertThat(out.toString()).contains("no job is open", "1 ended recently", "--all");
     }
 
     /** Protects the overview: many volumes do not push the rest off the screen. */

@@ -33,7 +33,7 @@ class ImagesIT {
 
     /** The command line that a refusal advises. */
     private static final Pattern ADVICE =
-            Pattern.compile("(?:on its way|in it|first|in a file|merge them): (.*?)(?:; |\\n)");
+            Pattern.compile("(?:in a pipeline|in it|first|in a file|merge them): (.*?)(?:; |\\n)");
 
     @TempDir private Path files;
     private FakeCluster cluster;

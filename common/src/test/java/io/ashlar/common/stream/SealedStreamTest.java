@@ -100,7 +100,7 @@ class SealedStreamTest {
         ByteBuffer.wrap(swapped).putInt(second + 32, head);
         assertThatThrownBy(() -> read(swapped, KEY))
                 .isInstanceOf(WireFormatException.class)
-                .hasMessageContaining("sealed");
+                .hasMessageContaining("fails authentication");
 
         ByteArrayOutputStream without = new ByteArrayOutputStream();
         without.write(stream, 0, second);

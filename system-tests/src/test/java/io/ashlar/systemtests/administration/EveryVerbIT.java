@@ -318,7 +318,7 @@ final class EveryVerbIT {
     /** On a terminal what deletes asks; and a request that is repeated at another node is one. */
     private static void questionsAndRepeats(DevCluster cluster, Verbs verbs) throws Exception {
         String delete = HOME + "/bin/ashlar volume delete data --now --api " + cluster.apiUrl(1);
-        assertThat(onTerminal(delete, "n").output()).contains("Go on?", "not done");
+        assertThat(onTerminal(delete, "n").output()).contains("Continue?", "not done");
         verbs.run("volume show", "data");
         assertThat(onTerminal(delete, "y").output()).contains("volume data deleted");
         assertThat(cluster.ashlar(1, "volume", "show", "data").exitCode()).isEqualTo(1);
