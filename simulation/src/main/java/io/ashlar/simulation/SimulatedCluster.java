@@ -895,7 +895,7 @@ public final class SimulatedCluster
         }
         world.trace("--- everything heals");
         if (poolChanger != null) {
-            poolChanger.stop();
+            poolChanger.stop(!hosts.isEmpty());
         }
         network.healAll();
         replanner.calmDown();

@@ -41,6 +41,7 @@ public final class PoolChanger {
     private final Supplier<ControlState> newest;
     private final Function<Command, Outcome> submit;
     private boolean working = true;
+    private boolean cancelsAll;
     private int created;
 
     public PoolChanger(
@@ -59,9 +60,14 @@ public final class PoolChanger {
         world.after(random.skewed(10 * SimWorld.MILLI, GAP_NANOS), this::work);
     }
 
-    /** Starts no more moves; those in progress finish or are cancelled. */
-    public void stop() {
+    /**
+     * Starts no more moves; those in progress finish or are cancelled.
+     *
+     * @param canFinish whether the nodes run the volume layer, without which no move advances
+     */
+    public void stop(boolean canFinish) {
         working = false;
+        cancelsAll = !canFinish;
     }
 
     private void work() {
@@ -77,7 +83,7 @@ public final class PoolChanger {
             }
         } else if (!job.get().isRunning()) {
             change(job.get(), Wish.RESUME);
-        } else if (random.chance(0.1)) {
+        } else if (random.chance(0.1) || cancelsAll) {
             change(job.get(), working && random.chance(0.7) ? Wish.PAUSE : Wish.CANCEL);
         }
         start();
