@@ -106,7 +106,8 @@ final class EveryVerbIT {
         verbs.run(
                 "backup delete",
                 "nas",
-                verbs.run("backup list", "nas").path(0).path("id").asString());
+                verbs.run("backup list", "nas").path(0).path("id").asString(),
+                "--yes");
         assertThat(verbs.run("backup list", "nas")).hasSize(1);
         verbs.run("backup repository remove", "nas");
         Waiting.until(
