@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -202,6 +204,7 @@ class DocumentationTest {
     @Test
     void everyCommandCanBeParsed() throws IOException {
         List<String> wrong = new ArrayList<>();
+        Map<String, CommandLine> parsers = new HashMap<>();
         int count = 0;
         for (Path page : pages) {
             for (Line line : lines(page)) {
@@ -210,7 +213,7 @@ class DocumentationTest {
                     count++;
                     try {
                         String[] words = words(command);
-                        Main.commandLine(words).parseArgs(words);
+                        parsers.computeIfAbsent(words[0], Main::commandLine).parseArgs(words);
                     } catch (CommandLine.ParameterException e) {
                         wrong.add(line.at(command + ": " + e.getMessage()));
                     }
