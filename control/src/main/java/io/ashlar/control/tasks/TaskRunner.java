@@ -54,6 +54,7 @@ public final class TaskRunner {
                                     ? clock.platformThreads(name)
                                     : clock.virtualThreads(name))
                             .newThread(this::run);
+            thread.setName(name);
         }
 
         private void run() {
