@@ -29,6 +29,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Three nodes, as {@code bin/ashlar dev} starts them, at addresses that are rarely in use. */
 final class AshlarCluster {
+    /** The value of the key {@code security} on an installed node. */
+    static final String TLS = "{directory: tls}";
+
     private static final int NODES = 3;
     private static final int PORT_OFFSET = 12000;
     private static final int ISCSI_PORT = 3260 + PORT_OFFSET;
@@ -49,6 +52,7 @@ final class AshlarCluster {
     private final String program;
     private final Path directory;
     private final String network;
+    private final List<String> options;
     private final Optional<Login> login;
     private final ApiClient client;
     private final String target;
@@ -85,6 +89,7 @@ final class AshlarCluster {
             String security,
             List<String> options) {
         this.build = build;
+        this.options = options;
         this.network = "127.99." + slot + ".";
         this.place = place;
         this.program = build.resolve("bin/ashlar").toString();
@@ -293,8 +298,17 @@ final class AshlarCluster {
     }
 
     private List<String> onLastNode(String verb) {
-        return List.of(
-                program, "dev", verb, Integer.toString(NODES), "--dir", directory.toString());
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                program,
+                                "dev",
+                                verb,
+                                Integer.toString(NODES),
+                                "--dir",
+                                directory.toString()));
+        command.addAll(options); // a node's heap is chosen at each start
+        return command;
     }
 
     private void await(String what, BooleanSupplier condition) {

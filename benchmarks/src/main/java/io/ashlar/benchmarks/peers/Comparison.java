@@ -26,6 +26,7 @@ final class Comparison {
     private static final int PASS_SECONDS_MIN = 6;
 
     private static final int COUNTED_SECONDS = 1;
+    private static final int FIRST_SECONDS = 22;
 
     /**
      * A running store.
@@ -37,10 +38,15 @@ final class Comparison {
     private final Workplace place;
     private final Initiator initiator;
     private final Figures figures;
+    private final String settings;
     private final SystemCalls systemCalls;
     private final Map<Contestant, String> warmUps = new EnumMap<>(Contestant.class);
 
-    Comparison(Workplace place, Initiator initiator, Figures figures) {
+    /**
+     * @param settings describes those of Ashlar's nodes
+     */
+    Comparison(Workplace place, Initiator initiator, Figures figures, String settings) {
+        this.settings = settings;
         this.place = place;
         this.initiator = initiator;
         this.figures = figures;
@@ -52,8 +58,9 @@ final class Comparison {
      * over.
      *
      * @param subjects volumes of the same processes, whose JIT compilers must see all their loads
+     * @return how it ended
      */
-    void warmUp(List<Subject> subjects, List<Row> rows, int secondsMax) {
+    String warmUp(List<Subject> subjects, List<Row> rows, int secondsMax) {
         record Step(Subject subject, Row row) {}
         List<Step> steps =
                 subjects.stream()
@@ -64,7 +71,7 @@ final class Comparison {
                                         .map(row -> new Step(subject, row)))
                         .toList();
         if (steps.isEmpty() || secondsMax == 0) {
-            return;
+            return noteWarmUp(subjects, Publishable.NOT_STEADY + ": no warm-up");
         }
         Store store = subjects.getFirst().store;
         int seconds = Math.ceilDiv(Math.min(PASS_SECONDS_MIN, secondsMax), steps.size());
@@ -86,15 +93,26 @@ final class Comparison {
         String outcome =
                 "%s after %s s of warm-up%s"
                         .formatted(
-                                isSteady ? "steady" : "not yet steady",
+                                isSteady ? "steady" : Publishable.NOT_STEADY,
                                 elapsed,
                                 compilerShare == 0
                                         ? ""
                                         : ", JIT at "
                                                 + Math.round(100 * compilerShare)
                                                 + " % of the CPU time");
+        return noteWarmUp(subjects, outcome);
+    }
+
+    private String noteWarmUp(List<Subject> subjects, String outcome) {
         subjects.forEach(subject -> warmUps.put(subject.contestant, ", " + outcome));
         say(subjects.getFirst(), "warm-up", outcome);
+        return outcome;
+    }
+
+    /** Measures writes while one replica of every group is in a process that has just started. */
+    void afterRestart(Subject subject, AshlarCluster cluster) {
+        say(subject, "restart", "healthy after " + cluster.restartNode().toSeconds() + " s");
+        measure(List.of(subject), Row.FIRST, 1, FIRST_SECONDS);
     }
 
     void measure(List<Subject> subjects, Row row, int rounds, int seconds) {
@@ -208,6 +226,7 @@ final class Comparison {
 
     private String version(Subject subject) {
         return subject.store.version()
+                + (subject.cluster == null ? "" : ", " + settings)
                 + ", "
                 + DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.ROOT)
                         .format(LocalDateTime.now())

@@ -1,7 +1,6 @@
 package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.BenchmarkException;
-import io.ashlar.benchmarks.tools.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,11 +63,9 @@ final class Figures {
         Of former = stores.get(store.id());
         var rows = new TreeMap<String, Measurement>(former == null ? Map.of() : former.rows());
         rows.put(row, measurement);
-        // Earlier rows of an uncommitted build must not pass for those of a later commit.
+        // Earlier rows that may not be published must not pass for those of a later run.
         String cited =
-                former == null || SourceTree.isPublishable(former.version())
-                        ? version
-                        : former.version();
+                former == null || Publishable.is(former.version()) ? version : former.version();
         stores.put(
                 store.id(),
                 new Of(cited, rows, former == null ? new TreeMap<>() : former.counts()));
@@ -82,10 +79,10 @@ final class Figures {
     }
 
     /**
-     * @throws BenchmarkException if any result is from a build that is not committed
+     * @throws BenchmarkException if any result may not be published
      */
     void checkPublishable() {
-        stores.values().forEach(of -> SourceTree.checkPublishable(of.version()));
+        stores.values().forEach(of -> Publishable.check(of.version()));
     }
 
     private void save() {
@@ -267,25 +264,11 @@ final class Figures {
     private String others() {
         List<List<String>> lines = new ArrayList<>();
         lines.add(List.of("besides", "store", "measured", "goal"));
-        Measurement first = get(Contestant.ASHLAR, Row.FIRST);
-        Measurement warm = get(Contestant.ASHLAR, Row.WRITE_4K_1);
-        if (first != null) {
-            String part =
-                    warm == null
-                            ? ""
-                            : ", " + ratio(first.perSecond() / warm.perSecond()) + " of when warm";
-            lines.add(
-                    List.of(
-                            "first 12 s after 'bin/ashlar dev' is healthy, random write 4 KiB, 1",
-                            Contestant.ASHLAR.text(),
-                            number(first.perSecond())
-                                    + " per second, p50 "
-                                    + number(first.load().p50())
-                                    + " us"
-                                    + part,
-                            ratio(Row.FIRST.rateGoal())));
-        }
         for (Contestant store : Contestant.values()) {
+            Measurement first = get(store, Row.FIRST);
+            if (first != null) {
+                lines.add(firstLine(store, first));
+            }
             Measurement rebuild = get(store, Row.REBUILD);
             if (rebuild != null) {
                 String rate =
@@ -317,6 +300,19 @@ final class Figures {
             }
         }
         return lines.size() > 1 ? table(lines) : "";
+    }
+
+    private List<String> firstLine(Contestant store, Measurement first) {
+        Measurement warm = get(store, Row.WRITE_4K_32);
+        String share =
+                warm == null
+                        ? ""
+                        : ", " + ratio(first.perSecond() / warm.perSecond()) + " of the warm rate";
+        return List.of(
+                Row.FIRST.text(),
+                store.text(),
+                number(first.perSecond()) + " per second" + share,
+                ratio(Row.FIRST.rateGoal()));
     }
 
     private String versions() {

@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
         mixinStandardHelpOptions = true)
 final class MirrorBenchmark implements Runnable {
     private static final String MIRROR = "/v1/mirrors/bench";
-    private static final String SECURITY = "{directory: tls}";
+
     private static final int MEBIBYTES = 1024;
     private static final Load LOAD = new Load("randwrite", 4096, 8);
     private static final Duration LIMIT = Duration.ofMinutes(10);
@@ -58,9 +58,11 @@ final class MirrorBenchmark implements Runnable {
         Path home = Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath();
         try (Workplace place = new Workplace(home)) {
             Path measured = build == null ? home : build.toAbsolutePath();
-            var source = new AshlarCluster(place, measured, 1, 0, SECURITY, options("source"));
+            var source =
+                    new AshlarCluster(place, measured, 1, 0, AshlarCluster.TLS, options("source"));
             var destination =
-                    new AshlarCluster(place, measured, 1, 1, SECURITY, options("destination"));
+                    new AshlarCluster(
+                            place, measured, 1, 1, AshlarCluster.TLS, options("destination"));
             String invitation =
                     source.request("POST", "/v1/mirror-peers/destination/invitation", Map.of())
                             .path("secret")

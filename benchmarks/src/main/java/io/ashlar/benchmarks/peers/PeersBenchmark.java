@@ -31,9 +31,11 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 final class PeersBenchmark implements Runnable {
     private static final String DEMO = "demo";
-    private static final int FIRST_SECONDS = 12;
+
     private static final int WHOLE_PASS_SECONDS = 120;
-    private static final int SHORT_WARM_UP_SECONDS = 24;
+
+    /** The smallest heap that gets ZGC. */
+    private static final String SERVER_HEAP = "2g";
 
     @Option(
             names = "--stores",
@@ -83,9 +85,20 @@ final class PeersBenchmark implements Runnable {
             names = "--warm-up",
             paramLabel = "N",
             description =
-                    "Each cluster of Ashlar is loaded until its rate is steady, but for at most N"
-                            + " seconds; default: ${DEFAULT-VALUE}. Other stores get 24 at most.")
-    private int warmUp = 180;
+                    "Each store is loaded until its rate is steady, but for at most N seconds; default: ${DEFAULT-VALUE}.")
+    private int warmUp = 600;
+
+    @Option(
+            names = "--dev-settings",
+            description =
+                    "Run Ashlar without TLS, and with a small heap and the parallel collector.")
+    private boolean hasDevSettings;
+
+    @Option(
+            names = "--event-loops",
+            paramLabel = "N",
+            description = "Of each node; default: half of the cores.")
+    private @Nullable Integer eventLoops;
 
     @Option(
             names = "--size",
@@ -106,7 +119,8 @@ final class PeersBenchmark implements Runnable {
 
     @Option(
             names = "--publish",
-            description = "Put the tables into docs/figures.md, too. The build must be committed.")
+            description =
+                    "Put the tables into docs/figures.md, too. The build must be committed, and every store steady.")
     private boolean publish;
 
     @Option(
@@ -135,6 +149,9 @@ final class PeersBenchmark implements Runnable {
         }
         Set<Row> chosen = EnumSet.noneOf(Row.class);
         rows.forEach(id -> chosen.add(Row.of(id)));
+        if (chosen.contains(Row.FIRST)) {
+            chosen.add(Row.WRITE_4K_32);
+        }
         if (chosen.contains(Row.REREAD_256K_8)) {
             chosen.add(Row.AGED_256K_8);
         }
@@ -172,6 +189,7 @@ final class PeersBenchmark implements Runnable {
 
     /** Fails before the run instead of after it. */
     private void checkPublishable(Figures earlier) {
+        Publishable.check(settings());
         earlier.checkPublishable();
         try (Workplace place = new Workplace(home)) {
             Stream.of(home, build, baseline)
@@ -182,7 +200,7 @@ final class PeersBenchmark implements Runnable {
 
     private void peer(Workplace place, Contestant peer, List<Row> wanted, Figures figures) {
         Initiator initiator = new Initiator(place, fio);
-        Comparison comparison = new Comparison(place, initiator, figures);
+        Comparison comparison = new Comparison(place, initiator, figures, settings());
         Store store =
                 peer == Contestant.CEPH
                         ? new CephCluster(place, mebibytes)
@@ -190,7 +208,7 @@ final class PeersBenchmark implements Runnable {
         Subject subject = new Subject(peer, store, null);
         List<Row> loads = wanted.stream().filter(Row::isSteadyLoad).toList();
         initiator.fill(store.lun());
-        comparison.warmUp(List.of(subject), loads, Math.min(warmUp, SHORT_WARM_UP_SECONDS));
+        warmUp(comparison, List.of(subject), loads);
         loads.forEach(row -> comparison.measure(List.of(subject), row, rounds, seconds));
         if (wanted.contains(Row.IDLE)) {
             comparison.idle(subject, 0);
@@ -200,7 +218,7 @@ final class PeersBenchmark implements Runnable {
     private void sideBySide(
             Workplace place, Set<Contestant> contestants, List<Row> wanted, Figures figures) {
         Initiator initiator = new Initiator(place, fio);
-        Comparison comparison = new Comparison(place, initiator, figures);
+        Comparison comparison = new Comparison(place, initiator, figures, settings());
         List<Row> loads = wanted.stream().filter(Row::isSteadyLoad).toList();
         List<Subject> subjects = new ArrayList<>();
         List<AshlarCluster> clusters = new ArrayList<>();
@@ -211,11 +229,11 @@ final class PeersBenchmark implements Runnable {
         Path tree = built(build == null ? home : build);
         Path other = baseline == null ? null : built(baseline);
         if (!own.isEmpty()) {
-            clusters.add(new AshlarCluster(place, tree, mebibytes, 0, ""));
+            clusters.add(start(place, tree, 0));
             subjects.addAll(prepare(comparison, initiator, clusters.getLast(), own, wanted));
         }
         if (other != null) {
-            clusters.add(new AshlarCluster(place, other, mebibytes, 1, ""));
+            clusters.add(start(place, other, 1));
             subjects.addAll(
                     prepare(
                             comparison,
@@ -243,6 +261,11 @@ final class PeersBenchmark implements Runnable {
                 comparison.idle(subject, 0);
             }
             if (cluster != null
+                    && wanted.contains(Row.FIRST)
+                    && subject.contestant().runs(Row.FIRST)) {
+                comparison.afterRestart(subject, cluster);
+            }
+            if (cluster != null
                     && wanted.contains(Row.REBUILD)
                     && subject.contestant().runs(Row.REBUILD)) {
                 comparison.rebuild(subject, cluster);
@@ -263,10 +286,7 @@ final class PeersBenchmark implements Runnable {
             AshlarCluster cluster,
             List<Contestant> contestants,
             List<Row> wanted) {
-        if (wanted.contains(Row.FIRST) && contestants.contains(Contestant.ASHLAR)) {
-            Subject cold = new Subject(Contestant.ASHLAR, cluster.volume(DEMO), cluster);
-            comparison.measure(List.of(cold), Row.FIRST, 1, FIRST_SECONDS);
-        }
+
         initiator.fill(cluster.volume(DEMO).lun());
         List<Row> loads = wanted.stream().filter(Row::isSteadyLoad).toList();
         List<Subject> subjects = new ArrayList<>();
@@ -282,8 +302,32 @@ final class PeersBenchmark implements Runnable {
             }
             subjects.add(new Subject(contestant, store, cluster));
         }
-        comparison.warmUp(subjects, loads, warmUp);
+        warmUp(comparison, subjects, loads);
         return subjects;
+    }
+
+    private void warmUp(Comparison comparison, List<Subject> subjects, List<Row> loads) {
+        String outcome = comparison.warmUp(subjects, loads, warmUp);
+        if (publish) {
+            Publishable.check(outcome);
+        }
+    }
+
+    private AshlarCluster start(Workplace place, Path tree, int slot) {
+        List<String> options = new ArrayList<>();
+        if (!hasDevSettings) {
+            options.addAll(List.of("--heap", SERVER_HEAP));
+        }
+        if (eventLoops != null) {
+            options.addAll(List.of("--event-loops", eventLoops.toString()));
+        }
+        return new AshlarCluster(
+                place, tree, mebibytes, slot, hasDevSettings ? "" : AshlarCluster.TLS, options);
+    }
+
+    private String settings() {
+        return (hasDevSettings ? Publishable.DEV_SETTINGS : "with TLS and ZGC")
+                + (eventLoops == null ? "" : ", " + eventLoops + " event loops");
     }
 
     private static boolean hasOwnVolume(Contestant contestant) {

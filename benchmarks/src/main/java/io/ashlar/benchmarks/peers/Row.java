@@ -37,8 +37,15 @@ enum Row {
             0),
     /** One operation is 1 MiB. */
     REBUILD("rebuild", "rebuild of an empty node", null, 0, 0),
-    /** Ashlar only; the goal is a fraction of its own warm rate. */
-    FIRST("first", "first 12 s", new Load("randwrite", 4096, 1), 0.5, 0),
+    /**
+     * Ashlar only, from when all groups are healthy; the goal is a fraction of its own warm rate.
+     */
+    FIRST(
+            "first",
+            "random write 4 KiB, 32, first 22 s after a node's restart",
+            new Load("randwrite", 4096, 32),
+            0.7,
+            0),
     /** The goal is in processors. */
     IDLE("idle", "idle", null, 0, 0.03);
 
@@ -102,9 +109,9 @@ enum Row {
     /** The least rate relative to the floor's; 0 if there is no goal. */
     double floorRateGoal() {
         return switch (this) {
-            case WRITE_4K_1, WRITE_4K_32 -> 0.6;
+            case WRITE_4K_1, WRITE_4K_32, UNCACHED_4K_32 -> 0.6;
             case WRITE_256K_8 -> 1;
-            case UNCACHED_4K_32 -> 0.5;
+
             case AGED_256K_8, REREAD_256K_8 -> 0.7;
             default -> 0;
         };

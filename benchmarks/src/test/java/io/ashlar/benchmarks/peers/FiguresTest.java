@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The table is what is quoted, so its ratios must be those of what was measured. */
 final class FiguresTest {
@@ -75,6 +77,33 @@ final class FiguresTest {
 
         assertThatThrownBy(() -> added.publish(page)).hasMessageContaining("1234abcd-dirty");
         assertThat(page).hasContent(document);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Publishable.NOT_STEADY, Publishable.DEV_SETTINGS})
+    void publishesOnlySteadyResultsWithAServersSettings(String flaw) throws IOException {
+        String document = "<!-- bench peers -->\n<!-- end -->\n";
+        Path page = Files.writeString(directory.resolve("figures.md"), document);
+        var figures = new Figures(directory.resolve("figures.json"), false);
+        figures.put(Contestant.ASHLAR, "commit 1234abcd, " + flaw, Row.READ_4K_1, measured(1, 1));
+        figures.put(Contestant.ASHLAR, "commit 1234abcd, steady", Row.READ_4K_32, measured(1, 1));
+
+        assertThatThrownBy(() -> figures.publish(page)).hasMessageStartingWith("--publish needs");
+        assertThat(page).hasContent(document);
+    }
+
+    @Test
+    void relatesTheRateAfterARestartToTheSameBuildsWarmRate() {
+        var figures = new Figures(directory.resolve("figures.json"), false);
+        figures.put(Contestant.ASHLAR, "", Row.WRITE_4K_32, measured(10_000, 1));
+        figures.put(Contestant.ASHLAR, "", Row.FIRST, measured(8_000, 1));
+        figures.put(Contestant.BASELINE, "", Row.WRITE_4K_32, measured(5_000, 1));
+        figures.put(Contestant.BASELINE, "", Row.FIRST, measured(2_000, 1));
+
+        assertThat(figures.toString().replaceAll(" +", " "))
+                .contains(
+                        "| Ashlar | 800 per second, 0.80 of the warm rate | 0.70 |",
+                        "| Ashlar, baseline | 200 per second, 0.40 of the warm rate | 0.70 |");
     }
 
     @Test
