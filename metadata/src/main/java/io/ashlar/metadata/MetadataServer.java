@@ -5,8 +5,8 @@ import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.rules.UpgradeRules;
 import io.ashlar.metadata.engine.ConsensusEngine;
-import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.EngineStatus;
+import io.ashlar.metadata.engine.LocalEngine;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.model.Command;
@@ -19,6 +19,7 @@ import io.ashlar.metadata.submission.Submissions;
 import io.ashlar.metadata.submission.Watchers;
 import io.ashlar.metadata.wire.EntryCodec;
 import io.ashlar.metadata.wire.StateExportCodec;
+import io.ashlar.security.Membership;
 import io.ashlar.security.NodeIdentity;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -36,6 +37,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,19 +80,29 @@ public final class MetadataServer implements AutoCloseable {
      * the cluster.
      */
     public static MetadataServer start(MetadataConfig config, long generation) {
-        return new MetadataServer(config, generation);
+        return new MetadataServer(
+                config.timing(),
+                (machine, membership) ->
+                        RatisEngine.start(config.engine(generation, membership), machine));
     }
 
-    private MetadataServer(MetadataConfig config, long generation) {
-        MetadataConfig.Timing timing = config.timing();
+    /** Starts a control plane that exists only in this process's memory, for a scratch cluster. */
+    public static MetadataServer startLocal(NodeId leader) {
+        return new MetadataServer(
+                MetadataConfig.Timing.DEFAULT, (machine, _) -> new LocalEngine(leader, machine));
+    }
+
+    private MetadataServer(
+            MetadataConfig.Timing timing,
+            BiFunction<ReplicatedStateMachine, Membership, ConsensusEngine> startEngine) {
         timer =
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().daemon().name("metadata-timer").factory());
         timer.setRemoveOnCancelPolicy(true);
-        EngineConfig engineConfig = config.engine(generation, this::refusal);
+
         boolean started = false;
         try {
-            engine = RatisEngine.start(engineConfig, new Machine());
+            engine = startEngine.apply(new Machine(), this::refusal);
             started = true;
         } finally {
             if (!started) {

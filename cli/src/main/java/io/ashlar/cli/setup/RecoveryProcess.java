@@ -3,15 +3,14 @@ package io.ashlar.cli.setup;
 import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.Reason;
+import io.ashlar.common.files.FileTree;
 import io.ashlar.common.files.NativeLibraries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Runs the node's recovery code on a stopped node's directories, in a child process. */
@@ -41,7 +40,7 @@ final class RecoveryProcess {
             try {
                 run(arguments, isShown, temporary);
             } finally {
-                delete(temporary);
+                FileTree.delete(temporary);
                 FileOwners.followMetadataDirectory(
                         node.metadataDirectory(), node.dataDirectories());
             }
@@ -77,14 +76,6 @@ final class RecoveryProcess {
         }
         if (code != 0) {
             throw CliException.failed(failure);
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 }

@@ -30,6 +30,7 @@ public enum HealthCode {
     DRAIN_BLOCKED(WARNING, "The node or device cannot be emptied or removed."),
     NVME_IDS_EXHAUSTED(WARNING, "Hosts cannot connect to this node by NVMe/TCP."),
     UPGRADE_INCOMPLETE(INFO, "Features that need newer formats are refused."),
+    NODE_WARMING_UP(INFO, "Its replicas stay out of sync until then, unless a group needs them."),
     UCX_FALLBACK(INFO, "Replication works, with the latency of TCP."),
     DEVICE_FAILED(WARNING, "Its replicas are rebuilt on other devices, if there are any."),
     DEVICE_FULL(CRITICAL, "Writes to its placement groups fail."),

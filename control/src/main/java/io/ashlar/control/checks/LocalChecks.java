@@ -125,6 +125,17 @@ public record LocalChecks(NodeId node) {
     /**
      * @param isLimited whether the limit on open files has reduced the number of connections
      */
+    public List<Condition> warmUp(boolean isRunning, Duration limit) {
+        return raiseIf(
+                isRunning,
+                HealthCode.NODE_WARMING_UP.about(
+                        subject(),
+                        "node %s warms up before it joins its placement groups"
+                                .formatted(node.value()),
+                        "wait; it takes at most %s s (warmUpSeconds)"
+                                .formatted(limit.toSeconds())));
+    }
+
     public List<Condition> openFiles(boolean isLimited, int iscsiConnections) {
         return raiseIf(
                 isLimited,

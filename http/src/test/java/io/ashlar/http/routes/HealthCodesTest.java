@@ -263,6 +263,11 @@ class HealthCodesTest extends ApiFixture {
             case CERTIFICATE_EXPIRING ->
                     local("node/1", () -> certificate(20), () -> certificate(44));
             case CA_NOT_YET_VALID -> local("node/1", () -> authority(30), () -> authority(0));
+            case NODE_WARMING_UP ->
+                    local(
+                            "node/1",
+                            () -> LOCAL.warmUp(true, Duration.ofMinutes(2)),
+                            () -> LOCAL.warmUp(false, Duration.ofMinutes(2)));
             case OPEN_FILES_LOW ->
                     local(
                             "node/1",

@@ -182,7 +182,8 @@ public final class ConfigurationFile {
                         QueuePolicy.AUTO),
                 Security.Tls.read(top, path(file)),
                 UcxSettings.read(top),
-                EventLoopCount.read(top));
+                EventLoopCount.read(top),
+                WarmUpLimit.read(top));
     }
 
     private static QueuePolicy queuePolicy(String text) {

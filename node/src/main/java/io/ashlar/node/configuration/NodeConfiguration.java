@@ -9,6 +9,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.metadata.cluster.NodeRecord;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import java.util.UUID;
  * @param security whether nodes and the API authenticate
  * @param ucx empty if the node uses TCP only
  * @param eventLoops the number of threads that run the I/O path
+ * @param warmUp the longest warm-up; zero for none
  */
 public record NodeConfiguration(
         Path file,
@@ -52,7 +54,8 @@ public record NodeConfiguration(
         QueuePolicy deviceQueue,
         Security security,
         Optional<UcxSettings> ucx,
-        int eventLoops) {
+        int eventLoops,
+        Duration warmUp) {
     /**
      * A file in the metadata directory that stands for {@code bootstrap: true} until the cluster
      * exists. It is lost with that directory, so a voter that lost its log cannot bootstrap again.

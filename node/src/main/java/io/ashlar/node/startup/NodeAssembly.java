@@ -14,7 +14,6 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.common.Reason;
 import io.ashlar.common.Shard;
 import io.ashlar.common.StageTimes;
-import io.ashlar.common.crypt.Nonces;
 import io.ashlar.control.Operations;
 import io.ashlar.control.backups.BackupScheduler;
 import io.ashlar.control.backups.BackupWorkers;
@@ -43,9 +42,7 @@ import io.ashlar.http.client.HttpPeerClient;
 import io.ashlar.http.client.HttpPeers;
 import io.ashlar.http.routes.AdminApi;
 import io.ashlar.http.support.Diagnostics;
-import io.ashlar.iscsi.IscsiLimits;
 import io.ashlar.iscsi.IscsiTarget;
-import io.ashlar.iscsi.IscsiTargetConfig;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.MetadataServer;
@@ -62,6 +59,7 @@ import io.ashlar.metadata.planning.Planner;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.UcxSettings;
+import io.ashlar.node.datapath.DataPath;
 import io.ashlar.node.devices.DeviceBalancer;
 import io.ashlar.node.devices.DeviceSet;
 import io.ashlar.node.devices.UsageRecorder;
@@ -80,17 +78,12 @@ import io.ashlar.node.services.ScrubProgress;
 import io.ashlar.node.services.SocketBuffers;
 import io.ashlar.node.services.StallDetector;
 import io.ashlar.node.services.StallWatchdog;
+import io.ashlar.node.warmup.WarmUp;
 import io.ashlar.nvme.NvmeTarget;
-import io.ashlar.nvme.NvmeTargetConfig;
-import io.ashlar.replication.PgRules;
-import io.ashlar.replication.ReplicationSettings;
-import io.ashlar.replication.ScrubSettings;
 import io.ashlar.replication.ScrubStatus;
-import io.ashlar.replication.VolumeCiphers;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.replication.transport.EventLoopShard;
 import io.ashlar.replication.transport.LinkStatus;
-import io.ashlar.replication.transport.PeerAddresses;
 import io.ashlar.replication.transport.Shards;
 import io.ashlar.replication.transport.TcpTransport;
 import io.ashlar.replication.transport.Ucx;
@@ -100,13 +93,9 @@ import io.ashlar.volume.HostFencing;
 import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.VolumeMoves;
-import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.VolumeSnapshots;
-import io.ashlar.volume.memory.MemoryBudget;
 import io.ashlar.volume.service.VolumeNode;
-import io.ashlar.volume.transport.TransportLoops;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -252,23 +241,6 @@ public final class NodeAssembly implements AutoCloseable {
         EventLoopShard livenessShard = otherShards.get(0);
         Shard controlShard = otherShards.get(1);
 
-        TcpTransport transport =
-                opened(
-                        "transport",
-                        new TcpTransport(
-                                self,
-                                Generation.id(configuration.cluster(), controlPlane.generation()),
-                                loops.all(),
-                                livenessShard,
-                                configuration.addresses().data().socketAddress(),
-                                configuration.addresses().liveness().socketAddress(),
-                                addresses(metadata),
-                                random,
-                                EventLoopShard::haltOnBug,
-                                MemoryShares.BUDGET_BYTES,
-                                () -> devices.pendingBytes() > MemoryShares.BUDGET_BYTES,
-                                security.map(part -> part.transport(metadata)),
-                                ucx));
         Repositories repositories = new Repositories(keys::keys, StoreLocation::open, env.clock());
         BaseImages images =
                 opened(
@@ -276,41 +248,28 @@ public final class NodeAssembly implements AutoCloseable {
                         new BaseImages(self.node(), metadata::state, repositories, env));
         opened("base images' state", metadata.watch(controlShard, images::onState)::run);
         health.add(images::conditions);
-        ReplicationNode groups =
-                new ReplicationNode(
-                        clock,
-                        ReplicationSettings.DEFAULT,
-                        ScrubSettings.DEFAULT,
-                        PgRules.ALL,
-                        transport,
-                        metadata,
-                        new VolumeCiphers(keys::keys),
-                        images,
-                        devices.working(),
-                        List.copyOf(loops.all()),
-                        livenessShard,
-                        load -> Thread.ofVirtual().name("ashlar-load").start(load),
-                        NodeAssembly::halt);
         SocketBuffers sockets = new SocketBuffers(SocketBuffers.LIMITS);
         opened("socket buffers", sockets.start(controlShard)::run);
-        VolumeNode volumes =
-                new VolumeNode(
-                        self,
-                        clock,
-                        random,
-                        Nonces.system(),
-                        List.copyOf(loops.all()),
-                        transport,
-                        groups,
-                        metadata,
-                        keys::keys,
-                        groups::isIsolated,
-                        groups::links,
-                        groups::freePercent,
-                        MemoryShares.volumes()
-                                .withReceiveBuffer(sockets::receiveBytesMax)
-                                .withLowSpacePercent(
-                                        100 - configuration.limits().deviceNearlyFullPercent()));
+        var shared = new DataPath.Shared(clock, random, keys, images, sockets);
+        DataPath path =
+                new DataPath(
+                        new DataPath.Node(
+                                configuration,
+                                self,
+                                Generation.id(configuration.cluster(), controlPlane.generation()),
+                                metadata,
+                                devices,
+                                security.map(part -> part.transport(metadata)),
+                                ucx),
+                        shared,
+                        new DataPath.Threads(
+                                loops,
+                                livenessShard,
+                                EventLoopShard::haltOnBug,
+                                NodeAssembly::halt));
+        TcpTransport transport = opened("transport", path.transport());
+        ReplicationNode groups = path.groups();
+        VolumeNode volumes = path.volumes();
         startTransport(transport);
         StallWatchdog stalls =
                 new StallWatchdog(
@@ -336,6 +295,11 @@ public final class NodeAssembly implements AutoCloseable {
                 new ScrubProgress(self.node(), metadata, groups::scrubs, env::millis, controlShard);
         groups.useScrubHistory(scrubs::historyOf);
         opened("scrub progress", scrubs.start()::run);
+        WarmUp warmUp = new WarmUp(configuration, groups.joinDelay(), shared, directory::format);
+        opened("warm-up", warmUp.start());
+        health.add(() ->
+                new LocalChecks(self.node())
+                        .warmUp(groups.joinDelay().isDelaying(), configuration.warmUp()));
         groups.start();
         opened("groups", groups::stop);
         opened("latencies", groups.latencies().start(() -> sentBytes(transport))::run);
@@ -413,7 +377,6 @@ public final class NodeAssembly implements AutoCloseable {
         run(balancer.task());
         health.add(() -> new LocalChecks(self.node()).deviceDrains(balancer.blockedDrains()));
 
-        String target = "iqn.2026-11.io.ashlar:" + configuration.cluster();
         Metrics metrics =
                 opened(
                         "metrics",
@@ -421,9 +384,8 @@ public final class NodeAssembly implements AutoCloseable {
         devices.working().forEach(metrics::add);
         security.ifPresent(part -> metrics.addCertificate(part::certificateEnd));
         security.ifPresent(part -> health.add(part::conditions));
-        MemoryBudget hostMemory = new MemoryBudget(MemoryShares.BUDGET_BYTES);
-        metrics.addMemory(hostMemory, transport);
-        Targets targets = startTargets(target, volumes.service(), loops, descriptors, hostMemory);
+        metrics.addMemory(path.hostMemory(), transport);
+        Targets targets = startTargets(path, descriptors);
         UsageRecorder usage =
                 new UsageRecorder(configuration.metadataDirectory(), devices::working, env::millis);
         run(usage.task());
@@ -447,8 +409,8 @@ public final class NodeAssembly implements AutoCloseable {
                         votes,
                         stalls,
                         transport,
-                        target,
-                        NvmeTargetConfig.subsystemNqn(configuration.cluster()),
+                        path.targetName(),
+                        path.subsystemNqn(),
                         targets,
                         devices,
                         registration,
@@ -607,17 +569,8 @@ public final class NodeAssembly implements AutoCloseable {
         }
     }
 
-    private static PeerAddresses addresses(MetadataClient metadata) {
-        return PeerAddresses.ofRecords(node ->
-                Optional.ofNullable(metadata.state().nodes().get(node)).map(NodeRecord::addresses));
-    }
-
     private static List<String> texts(List<HostPort> portals) {
         return portals.stream().map(HostPort::toString).toList();
-    }
-
-    private static List<InetSocketAddress> sockets(List<HostPort> portals) {
-        return portals.stream().map(HostPort::socketAddress).toList();
     }
 
     private Ucx openUcx(UcxSettings settings) {
@@ -668,45 +621,18 @@ public final class NodeAssembly implements AutoCloseable {
         run(new OwnerBalancer(metadata, peers, local.moves(), local::links, clock).task());
     }
 
-    /** Starts both front ends, which share one node-wide budget for in-flight data. */
-    private Targets startTargets(
-            String target,
-            VolumeService volumes,
-            Shards loops,
-            DescriptorBudget descriptors,
-            MemoryBudget budget) {
-        var addresses = configuration.addresses();
-        IscsiLimits limits = MemoryShares.iscsi(descriptors.iscsiConnections());
-        TransportLoops shared = TransportLoops.of(loops.loops(), loops.listenerType());
+    private Targets startTargets(DataPath path, DescriptorBudget descriptors) {
         try {
-            IscsiTarget iscsi =
-                    opened(
-                            "iSCSI target",
-                            IscsiTarget.start(
-                                    new IscsiTargetConfig(
-                                            sockets(addresses.iscsi()), target, limits),
-                                    volumes,
-                                    budget,
-                                    shared));
             return new Targets(
-                    iscsi,
-                    addresses
+                    opened("iSCSI target", path.startIscsi(descriptors.iscsiConnections())),
+                    configuration
+                            .addresses()
                             .nvme()
-                            .map(nvme ->
+                            .map(portals ->
                                     opened(
                                             "NVMe target",
-                                            NvmeTarget.start(
-                                                    new NvmeTargetConfig(
-                                                            sockets(nvme.queues()),
-                                                            sockets(nvme.discovery()),
-                                                            sockets(nvme.rdma()),
-                                                            NvmeTargetConfig.subsystemNqn(
-                                                                    configuration.cluster()),
-                                                            limits.inFlightBytesMax(),
-                                                            descriptors.nvmeConnections()),
-                                                    volumes,
-                                                    budget,
-                                                    shared))));
+                                            path.startNvme(
+                                                    portals, descriptors.nvmeConnections()))));
         } catch (IllegalStateException e) {
             throw OperatorException.start(String.valueOf(e.getMessage()), e);
         }

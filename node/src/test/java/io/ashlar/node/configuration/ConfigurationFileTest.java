@@ -84,6 +84,14 @@ class ConfigurationFileTest {
     }
 
     @Test
+    void onlyAServersHeapWarmsUpByDefault() throws IOException {
+        assertThat(ConfigurationFile.read(write(GOOD + "warmUpSeconds: 30\n")).warmUp())
+                .hasSeconds(30);
+        assertThat(WarmUpLimit.defaultFor(768L << 20)).isZero();
+        assertThat(WarmUpLimit.defaultFor(2L << 30)).isEqualTo(120);
+    }
+
+    @Test
     void eventLoopsDefaultToHalfOfTheCores() throws IOException {
         assertThat(ConfigurationFile.read(write(GOOD + "eventLoops: 24\n")).eventLoops())
                 .isEqualTo(24);
@@ -255,6 +263,7 @@ class ConfigurationFileTest {
                         "Queue: deadline",
                         "Queue: fast",
                         "deviceQueue: there is no 'fast'; write auto,"),
+                wrong("keyFile:", "warmUpSeconds: 601\nkeyFile:", "warmUpSeconds: "),
                 wrong("keyFile:", "eventLoops: 0\nkeyFile:", "eventLoops: "),
                 wrong("keyFile:", "eventLoops: 65\nkeyFile:", "eventLoops: "),
                 wrong("keyFile:", "transport: rdma\nkeyFile:", "transport: there is no 'rdma'"),

@@ -22,6 +22,7 @@ import io.ashlar.testsupport.Fixtures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -73,7 +74,8 @@ class DeviceSetTest {
                 QueuePolicy.AUTO,
                 new Security.Unset(),
                 Optional.empty(),
-                1);
+                1,
+                Duration.ZERO);
     }
 
     @AfterEach

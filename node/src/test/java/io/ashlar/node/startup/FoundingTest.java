@@ -51,7 +51,8 @@ class FoundingTest {
                 QueuePolicy.AUTO,
                 new Security.Unset(),
                 Optional.empty(),
-                1);
+                1,
+                Duration.ZERO);
     }
 
     private void start(int voters) {

@@ -499,6 +499,7 @@ public final class PlacementGroup {
                 || environment.suspendsFailureDetection()) {
             return;
         }
+        environment.joinDelay().end();
         if (isIntact(current)) {
             propose(new Change.Lead(), null);
         } else if (now - Math.max(environment.startedNanos(), configSinceNanos)
@@ -546,7 +547,10 @@ public final class PlacementGroup {
             replica.onDeviceSwitched();
             return;
         }
-        if (environment.isKeptOut(id, environment.self().node(), device.id())) {
+        if (environment.isKeptOut(id, environment.self().node(), device.id())
+                || environment
+                        .joinDelay()
+                        .delays(current, context.inSyncMin(), environment.leases()::isLeaving)) {
             return;
         }
         LearnState learn = replica.learnState();

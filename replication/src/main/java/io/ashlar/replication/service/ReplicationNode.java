@@ -16,6 +16,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ExternalImages;
 import io.ashlar.replication.GroupStatus;
+import io.ashlar.replication.JoinDelay;
 import io.ashlar.replication.LocalRead;
 import io.ashlar.replication.MessageFamily;
 import io.ashlar.replication.MoveOutcome;
@@ -150,6 +151,7 @@ public final class ReplicationNode implements BlockGroups {
                         latencies::slowness,
                         counters,
                         new HandOvers(settings.handOversMax()),
+                        new JoinDelay(),
                         new ScrubBudget(scrub),
                         budget(metadata.state().settings()),
                         new LearnShare(transport.self().node(), settings.learnBytesInFlight()),
@@ -182,6 +184,10 @@ public final class ReplicationNode implements BlockGroups {
     public void stop() {
         stopped = true;
         watches.forEach(Runnable::run);
+    }
+
+    public JoinDelay joinDelay() {
+        return environment.joinDelay();
     }
 
     public ReplicationCounters counters() {

@@ -10,6 +10,7 @@ import io.ashlar.metadata.Isolation;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ExternalImages;
+import io.ashlar.replication.JoinDelay;
 import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
  * @param groups access to the groups of the whole cluster
  * @param ciphers the ciphers of encrypted volumes
  * @param handOvers limits concurrent hand-overs
+ * @param joinDelay keeps this process out of its groups while it warms up
  * @param copies throttles catch-up copies
  * @param learnShare the in-flight bytes that this process allows each catch-up source
  * @param reconciles limits the memory that new primaries use for reconcile
@@ -48,6 +50,7 @@ public record GroupEnvironment(
         Supplier<Slowness> slowness,
         ReplicationCounters counters,
         HandOvers handOvers,
+        JoinDelay joinDelay,
         ScrubBudget scrub,
         CopyBudget copies,
         LearnShare learnShare,

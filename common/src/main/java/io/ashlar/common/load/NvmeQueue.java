@@ -1,4 +1,4 @@
-package io.ashlar.cli.dev;
+package io.ashlar.common.load;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

@@ -1,4 +1,4 @@
-package io.ashlar.cli.dev;
+package io.ashlar.common.load;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -18,7 +18,7 @@ import java.util.Map;
  * A minimal iSCSI initiator (RFC 7143) for load generation: one session with one connection, no
  * CHAP and no digests. It negotiates the same parameters as a kernel initiator. Not thread-safe.
  */
-final class IscsiInitiator extends Initiator {
+public final class IscsiInitiator extends Initiator {
     private static final String NAME = "iqn.2026-11.io.ashlar:dev-load";
 
     /** An ISID of the random type; two more bytes distinguish processes. */
@@ -90,7 +90,7 @@ final class IscsiInitiator extends Initiator {
      * @param lun below 256
      * @param blockBytes a logical block of the volume
      */
-    IscsiInitiator(InetSocketAddress portal, String target, int lun, int blockBytes)
+    public IscsiInitiator(InetSocketAddress portal, String target, int lun, int blockBytes)
             throws IOException {
         this.lun = lun;
         this.blockBytes = blockBytes;

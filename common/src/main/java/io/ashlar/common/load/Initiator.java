@@ -1,4 +1,4 @@
-package io.ashlar.cli.dev;
+package io.ashlar.common.load;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /** Runs workloads on one volume, over the protocol of a subclass. Not thread-safe. */
-abstract class Initiator implements AutoCloseable {
+public abstract class Initiator implements AutoCloseable {
     /** The result of {@link #answer} for a PDU that completes no command. */
     static final int NONE = 0xFFFF_FFFF;
 
@@ -24,7 +24,7 @@ abstract class Initiator implements AutoCloseable {
      * @param inOrder sequential from offset 0, or random
      * @param span how many of the volume's bytes are used
      */
-    record Load(int writePercent, int bytes, int depth, boolean inOrder, long span) {}
+    public record Load(int writePercent, int bytes, int depth, boolean inOrder, long span) {}
 
     /** A command in flight. */
     record Task(boolean isWrite, long offset, int bytes, long beganNanos) {
@@ -66,7 +66,7 @@ abstract class Initiator implements AutoCloseable {
      *
      * @return each command's latency in nanoseconds, in completion order
      */
-    final long[] run(Load load, long nanos) throws IOException {
+    public final long[] run(Load load, long nanos) throws IOException {
         Task[] tasks = new Task[load.depth];
         long[] took = new long[1 << 12];
         int ended = 0;

@@ -1,4 +1,4 @@
-package io.ashlar.cli.dev;
+package io.ashlar.common.load;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -10,7 +10,7 @@ import java.util.Locale;
  * A minimal NVMe/TCP host for load generation: one controller with one I/O queue, and no
  * authentication or keep-alive. Not thread-safe.
  */
-final class NvmeInitiator extends Initiator {
+public final class NvmeInitiator extends Initiator {
     private static final String NAME = "nqn.2026-11.io.ashlar:dev-load";
     private static final byte[] NO_DATA = {};
 
@@ -48,7 +48,7 @@ final class NvmeInitiator extends Initiator {
      *
      * @param blockBytes a logical block of the volume
      */
-    static NvmeInitiator connect(
+    public static NvmeInitiator connect(
             InetSocketAddress portal, String subsystem, int namespace, int blockBytes)
             throws IOException {
         NvmeQueue admin = new NvmeQueue(portal);

@@ -1,4 +1,4 @@
-package io.ashlar.node.startup;
+package io.ashlar.node.datapath;
 
 import io.ashlar.common.data.DataMemory;
 import io.ashlar.iscsi.IscsiLimits;
@@ -8,12 +8,12 @@ import io.netty.util.internal.PlatformDependent;
 /**
  * Derives the limits on in-flight data from the JVM's memory (docs/protocol.md, "Bounded memory").
  */
-final class MemoryShares {
+public final class MemoryShares {
     /** A single connection may use a third of the budget; further commands wait. */
     private static final int ALONE_PART = 3;
 
     /** The limit of each stage between a host and a disk. */
-    static final long BUDGET_BYTES =
+    public static final long BUDGET_BYTES =
             DataMemory.budgetBytes(
                     Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
 
@@ -26,11 +26,15 @@ final class MemoryShares {
                 whole.halfOpenMax(),
                 whole.halfOpenPerSourceMax(),
                 whole.commandWindow(),
-                Math.min(whole.inFlightBytesMax(), BUDGET_BYTES / ALONE_PART),
+                connectionBytesMax(),
                 BUDGET_BYTES,
                 whole.loginSeconds(),
                 whole.idleSeconds(),
                 whole.answerSeconds());
+    }
+
+    static long connectionBytesMax() {
+        return Math.min(IscsiLimits.DEFAULT.inFlightBytesMax(), BUDGET_BYTES / ALONE_PART);
     }
 
     static VolumeSettings volumes() {
