@@ -87,6 +87,12 @@ public final class Primary implements PrimaryTerm {
      */
     private static final int RESEND_TIMES = 4;
 
+    /**
+     * The commit point is sent by itself only after this many ticks without a new entry. Until then
+     * the next entry is likely to carry it.
+     */
+    private static final int COMMIT_NOTE_TICKS = 5;
+
     /** An uncommitted entry. */
     private static final class Pending {
         final LogEntry entry;
@@ -132,6 +138,7 @@ public final class Primary implements PrimaryTerm {
     private long firstSequence;
     private long nextSequence;
     private long committedAnnounced;
+    private long appendedNanos;
 
     /** For the local device. */
     private final HungDeviceDetector hangDetector = new HungDeviceDetector();
@@ -157,6 +164,7 @@ public final class Primary implements PrimaryTerm {
         this.replica = replica;
         this.config = config;
         this.primaryEpoch = config.primaryEpoch();
+        this.appendedNanos = environment.clock().nanos();
         this.requests = new Requests(this, group, environment, replica);
         RangeLock gate = requests.gate();
         BlockRepair repair = requests.repair();
@@ -598,6 +606,7 @@ public final class Primary implements PrimaryTerm {
         reclaim.onAppend(entry);
         Pending item = new Pending(entry, blocks, cached, reply, environment.clock().nanos());
         pending.addLast(item);
+        appendedNanos = item.beganNanos;
         group.markActive();
         if (cached) {
             cachedThrough = entry.sequence();
@@ -882,7 +891,9 @@ public final class Primary implements PrimaryTerm {
         }
         if (replica.committed() > committedAnnounced
                 && pending.isEmpty()
-                && state == State.SERVING) {
+                && state == State.SERVING
+                && nowNanos - appendedNanos
+                        >= COMMIT_NOTE_TICKS * environment.settings().tickNanos()) {
             committedAnnounced = replica.committed();
             CommitNote note = new CommitNote(pg, config.epoch(), primaryEpoch, committedAnnounced);
             for (Members.SecondaryState member : members.all()) {
