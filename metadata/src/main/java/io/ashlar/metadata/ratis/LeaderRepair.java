@@ -6,6 +6,8 @@ import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -21,6 +23,8 @@ import org.apache.ratis.server.leader.LogAppender;
  *       all members so marked. This class clears the mark.
  *   <li>An appender that has stopped is never replaced, so its follower gets no entries. The leader
  *       then steps down, since a new term starts all appenders.
+ *   <li>A transfer of leadership that fails at once stays pending, and the leader refuses all
+ *       changes while one is. This class removes it.
  * </ul>
  *
  * <p>Used by the watchdog's thread.
@@ -29,8 +33,12 @@ final class LeaderRepair {
     /** Consecutive checks that must find a defect; a configuration change briefly resembles one. */
     private static final int CHECKS_TO_STEP_DOWN = 10;
 
-    /** Ratis has no public way to clear the mark. */
-    private static final VarHandle CAUGHT_UP = caughtUpField();
+    // Ratis has no public way to clear the mark or the transfer.
+    private static final VarHandle CAUGHT_UP = field("FollowerInfoImpl", "caughtUp");
+    private static final VarHandle TRANSFERS = field("RaftServerImpl", "transferLeadership");
+    private static final VarHandle PENDING_TRANSFER = field("TransferLeadership", "pending");
+    private static final VarHandle TRANSFER_REPLY =
+            field("TransferLeadership$PendingRequest", "replyFuture");
 
     private final RaftServer.Division division;
     private final Appenders appenders;
@@ -41,11 +49,11 @@ final class LeaderRepair {
         this.appenders = appenders;
     }
 
-    private static VarHandle caughtUpField() {
+    private static VarHandle field(String className, String name) {
         try {
-            Class<?> type = Class.forName("org.apache.ratis.server.impl.FollowerInfoImpl");
+            Class<?> type = Class.forName("org.apache.ratis.server.impl." + className);
             return MethodHandles.privateLookupIn(type, MethodHandles.lookup())
-                    .findVarHandle(type, "caughtUp", boolean.class);
+                    .unreflectVarHandle(type.getDeclaredField(name));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("unsupported version of Ratis", e);
         }
@@ -60,6 +68,7 @@ final class LeaderRepair {
                             .map(RaftPeer::getId)
                             .collect(Collectors.toSet());
             endBootstrapping(members);
+            removeFailedTransfer();
             defect = missingAppenders(members);
         }
         failedChecks = defect.isPresent() ? failedChecks + 1 : 0;
@@ -76,6 +85,14 @@ final class LeaderRepair {
                 }
             }
         }
+    }
+
+    private void removeFailedTransfer() {
+        var pending = (AtomicReference<?>) PENDING_TRANSFER.get(TRANSFERS.get(division));
+        pending.updateAndGet(transfer ->
+                transfer != null && ((Future<?>) TRANSFER_REPLY.get(transfer)).isDone()
+                        ? null
+                        : transfer);
     }
 
     private Optional<String> missingAppenders(Set<RaftPeerId> members) {

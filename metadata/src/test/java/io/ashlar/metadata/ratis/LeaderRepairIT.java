@@ -1,12 +1,14 @@
 package io.ashlar.metadata.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.metadata.LocalCluster;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.EngineStatus.Role;
 import io.ashlar.metadata.engine.Voter;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,12 +18,13 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replication goes on after one of the leader's appenders has stopped. */
+/** The log goes on after the defects of a leader that {@link LeaderRepair} lists. */
 @Tag("cluster")
 class LeaderRepairIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
@@ -81,6 +84,40 @@ class LeaderRepairIT {
     @AfterEach
     void stop() {
         engines.forEach(RatisEngine::close);
+    }
+
+    /**
+     * Whether the request to a dead peer fails before Ratis looks is a race, which the executor
+     * decides.
+     */
+    @Test
+    void changesContinueAfterATransferHasFailedAtOnce() throws Exception {
+        start(3);
+        RatisEngine leader =
+                engines.stream()
+                        .filter(each -> each.status().role() == Role.LEADER)
+                        .findAny()
+                        .orElseThrow();
+        LogAppender appender = leader.run().appenders().running().iterator().next();
+        Object server = appender.getServer();
+        RatisEngine dead = engines.get(Peers.node(appender.getFollowerId()).value() - 1);
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        appender.getFollower().getMatchIndex() >= leader.status().appliedIndex());
+        dead.close();
+        engines.remove(dead);
+        Field field = server.getClass().getDeclaredField("serverExecutor");
+        field.setAccessible(true);
+        Object executor = field.get(server);
+        field.set(server, MoreExecutors.newDirectExecutorService());
+        try {
+            assertThatThrownBy(() ->
+                            leader.transferLeadership(Peers.node(appender.getFollowerId())).join())
+                    .hasMessageContaining("COMPLETED_EXCEPTIONALLY");
+        } finally {
+            field.set(server, executor);
+        }
+        assertAllApplyAnEntry();
     }
 
     @Test
