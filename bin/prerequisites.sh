@@ -12,7 +12,7 @@ PACKAGES=(libiscsi-bin qemu-utils qemu-block-extra fio e2fsprogs gcc libc6-dev
 # run by name and has the package's tag.
 declare -A SUITE_PACKAGES=(
     [lint]="npm libperl-critic-perl flake8 mypy yamllint"
-    [backup]="jq"
+    [backup]="jq libnbd-bin"
     [console]="chromium-driver"
     [core]="chromium-driver"
     [integrations]="libio-socket-ssl-perl libjson-perl"

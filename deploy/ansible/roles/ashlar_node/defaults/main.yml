@@ -1,5 +1,5 @@
 ---
-# docs/ansible.md describes these. ashlar_node_id, ashlar_disks and ashlar_rdma_addresses have no default.
+# docs/ansible.md describes these. ashlar_node_id, ashlar_disks, ashlar_rdma_addresses and ashlar_nbd_port have no default.
 ashlar_package: "{{ query('fileglob', role_path + '/../../../../target/package/ashlar_*.deb') | sort | last | default('') }}"
 ashlar_address: "{{ ansible_host | default(inventory_hostname) }}"
 ashlar_host_address: "{{ ashlar_address }}"

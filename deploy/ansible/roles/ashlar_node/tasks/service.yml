@@ -63,7 +63,7 @@
       {{ ashlar_node_file.stat.exists
          and (ashlar_node_settings.changed or ashlar_node_options.changed or ashlar_node_encryption.changed
               or ashlar_node_transport_setting.changed or ashlar_node_device_setting.changed
-              or ashlar_node_rdma_setting.changed) }}
+              or ashlar_node_rdma_setting.changed or ashlar_node_nbd_setting.changed) }}
 
 - name: Wait until the cluster is healthy
   ansible.builtin.import_tasks: health.yml

@@ -1,5 +1,5 @@
 ---
-# Applies ashlar_transport, ashlar_ucx_device and ashlar_rdma_addresses. With the defaults it adds no key.
+# Applies ashlar_transport, ashlar_ucx_device, ashlar_rdma_addresses and ashlar_nbd_port. The defaults add no key.
 - name: Read the node's transport settings
   ansible.builtin.import_tasks: read_configuration.yml
 
@@ -39,3 +39,12 @@
   vars:
     portals: "{{ ashlar_node_rdma_addresses | map('regex_replace', '^(.*:.*)$', '[\\1]') | map('regex_replace', '$', ':4420') | list }}"
   when: ashlar_rdma_addresses is defined and [ashlar_node_addresses.nvmeRdma | default([])] | flatten != portals
+
+- name: Set the port for NBD
+  ansible.builtin.lineinfile:
+    path: /etc/ashlar/node.yaml
+    regexp: "^nbdPort:"
+    line: "nbdPort: {{ ashlar_nbd_port | int }}"
+    state: "{{ 'present' if ashlar_nbd_port | int else 'absent' }}"
+  register: ashlar_node_nbd_setting
+  when: ashlar_nbd_port is defined

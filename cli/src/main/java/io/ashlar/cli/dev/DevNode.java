@@ -132,7 +132,7 @@ final class DevNode {
         String loops = new DevEventLoops(directory.resolveSibling("")).section();
         Files.writeString(
                 directory.resolve("node.yaml"),
-                configuration(bootstrap) + loops + transport + security);
+                configuration(bootstrap) + loops + nbdPort() + transport + security);
     }
 
     /** Its current data directories, one per device. */
@@ -261,6 +261,14 @@ final class DevNode {
                 .formatted(
                         settings.at(number, DevSettings.NVME_PORT),
                         settings.at(number, DevSettings.NVME_DISCOVERY_PORT));
+    }
+
+    /** The NBD line of the configuration; none if the port is not available. */
+    private String nbdPort() {
+        int port = DevSettings.NBD_PORT + settings.portOffset();
+        return port > 0xFFFF || (process().isEmpty() && isTaken(port))
+                ? ""
+                : "nbdPort: " + port + "\n";
     }
 
     private boolean isTaken(int port) {

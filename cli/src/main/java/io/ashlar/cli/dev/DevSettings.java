@@ -40,6 +40,7 @@ record DevSettings(
     static final int LIVENESS_PORT = 7461;
     static final int RAFT_PORT = 7462;
     static final int API_PORT = 7480;
+    static final int NBD_PORT = 10809;
     static final int NVME_PORT = 4420;
     static final int NVME_DISCOVERY_PORT = 8009;
 

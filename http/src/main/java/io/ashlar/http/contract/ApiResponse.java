@@ -15,6 +15,10 @@ public record ApiResponse(
         int status, String contentType, byte[] body, Map<String, String> headers) {
     public static final String JSON = "application/json";
     public static final String BINARY = "application/octet-stream";
+
+    /** The CRC-32C of a piece of data, as eight hexadecimal digits. */
+    public static final String CHECKSUM_HEADER = "Ashlar-Crc32c";
+
     private static final String CACHE_CONTROL = "Cache-Control";
 
     public ApiResponse(int status, String contentType, byte[] body) {

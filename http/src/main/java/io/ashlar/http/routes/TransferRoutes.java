@@ -15,9 +15,6 @@ import java.util.UUID;
 final class TransferRoutes {
     private static final int PIECE_BYTES_MAX = SnapshotContents.PIECE_BYTES_MAX;
 
-    /** The CRC-32C of a piece, as eight hexadecimal digits. */
-    private static final String CHECKSUM_HEADER = "Ashlar-Crc32c";
-
     private TransferRoutes() {}
 
     static void add(Routes routes, Operations ops, AuditEvents audit) {
@@ -84,7 +81,9 @@ final class TransferRoutes {
                         200,
                         ApiResponse.BINARY,
                         piece.data(),
-                        Map.of(CHECKSUM_HEADER, HexFormat.of().toHexDigits(piece.checksum())));
+                        Map.of(
+                                ApiResponse.CHECKSUM_HEADER,
+                                HexFormat.of().toHexDigits(piece.checksum())));
     }
 
     /** Writes the body, or zeros if there is none. */

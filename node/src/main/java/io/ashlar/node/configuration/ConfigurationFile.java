@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
@@ -183,7 +184,10 @@ public final class ConfigurationFile {
                 Security.Tls.read(top, path(file)),
                 UcxSettings.read(top),
                 EventLoopCount.read(top),
-                WarmUpLimit.read(top));
+                WarmUpLimit.read(top),
+                top.has("nbdPort")
+                        ? OptionalInt.of(top.integer("nbdPort", 1, 0xFFFF))
+                        : OptionalInt.empty());
     }
 
     private static QueuePolicy queuePolicy(String text) {

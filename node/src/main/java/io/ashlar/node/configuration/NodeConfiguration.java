@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 
 /**
@@ -36,6 +37,7 @@ import java.util.UUID;
  * @param ucx empty if the node uses TCP only
  * @param eventLoops the number of threads that run the I/O path
  * @param warmUp the longest warm-up; zero for none
+ * @param nbdPort on the address of the API; empty if the node exports no snapshots
  */
 public record NodeConfiguration(
         Path file,
@@ -55,7 +57,8 @@ public record NodeConfiguration(
         Security security,
         Optional<UcxSettings> ucx,
         int eventLoops,
-        Duration warmUp) {
+        Duration warmUp,
+        OptionalInt nbdPort) {
     /**
      * A file in the metadata directory that stands for {@code bootstrap: true} until the cluster
      * exists. It is lost with that directory, so a voter that lost its log cannot bootstrap again.
@@ -65,6 +68,13 @@ public record NodeConfiguration(
     public NodeConfiguration {
         voters = List.copyOf(voters);
         dataDirectories = List.copyOf(dataDirectories);
+    }
+
+    /** Where the node exports snapshots. Its certificate names this address. */
+    public Optional<HostPort> nbd() {
+        return nbdPort.stream()
+                .mapToObj(port -> new HostPort(addresses.api().host(), port))
+                .findFirst();
     }
 
     /** The data directories, each followed by its further {@linkplain DiskParts parts}. */

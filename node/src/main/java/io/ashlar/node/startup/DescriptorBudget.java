@@ -3,6 +3,7 @@ package io.ashlar.node.startup;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.ashlar.chunkstore.DiskParts;
 import io.ashlar.http.ApiServer;
+import io.ashlar.http.nbd.NbdServer;
 import io.ashlar.iscsi.IscsiLimits;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
@@ -69,7 +70,8 @@ record DescriptorBudget(
         long limit = system.getMaxFileDescriptorCount();
         return divide(
                 limit < 0 ? Long.MAX_VALUE : limit, // RLIM_INFINITY
-                system.getOpenFileDescriptorCount(),
+                system.getOpenFileDescriptorCount()
+                        + (configuration.nbdPort().isPresent() ? NbdServer.DESCRIPTORS_MAX : 0),
                 Math.max(
                         Runtime.getRuntime().availableProcessors(), 2 * configuration.eventLoops()),
                 configuration.dataDirectories().stream()

@@ -40,6 +40,7 @@ import io.ashlar.control.volumes.OwnerBalancer;
 import io.ashlar.http.ApiServer;
 import io.ashlar.http.client.HttpPeerClient;
 import io.ashlar.http.client.HttpPeers;
+import io.ashlar.http.nbd.NbdServer;
 import io.ashlar.http.routes.AdminApi;
 import io.ashlar.http.support.Diagnostics;
 import io.ashlar.iscsi.IscsiTarget;
@@ -612,6 +613,10 @@ public final class NodeAssembly implements AutoCloseable {
             opened(
                     "interface",
                     ApiServer.start(api, clock, configuration.addresses().api(), connectionsMax));
+            configuration
+                    .nbd()
+                    .ifPresent(
+                            address -> opened("NBD server", NbdServer.start(api, clock, address)));
         } catch (IllegalStateException e) {
             throw OperatorException.start(String.valueOf(e.getMessage()), e);
         }

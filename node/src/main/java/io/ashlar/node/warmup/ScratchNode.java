@@ -38,6 +38,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +114,8 @@ final class ScratchNode implements AutoCloseable {
                         : real.security(),
                 Optional.empty(),
                 Math.min(real.eventLoops(), LOOPS_MAX),
-                Duration.ZERO);
+                Duration.ZERO,
+                OptionalInt.empty());
     }
 
     /** Creates the directories and credentials of a new node. */

@@ -264,6 +264,7 @@ class ConfigurationFileTest {
                         "Queue: fast",
                         "deviceQueue: there is no 'fast'; write auto,"),
                 wrong("keyFile:", "warmUpSeconds: 601\nkeyFile:", "warmUpSeconds: "),
+                wrong("keyFile:", "nbdPort: 0\nkeyFile:", "nbdPort: "),
                 wrong("keyFile:", "eventLoops: 0\nkeyFile:", "eventLoops: "),
                 wrong("keyFile:", "eventLoops: 65\nkeyFile:", "eventLoops: "),
                 wrong("keyFile:", "transport: rdma\nkeyFile:", "transport: there is no 'rdma'"),

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,7 +76,8 @@ class DeviceSetTest {
                 new Security.Unset(),
                 Optional.empty(),
                 1,
-                Duration.ZERO);
+                Duration.ZERO,
+                OptionalInt.empty());
     }
 
     @AfterEach

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 class FoundingTest {
@@ -52,7 +53,8 @@ class FoundingTest {
                 new Security.Unset(),
                 Optional.empty(),
                 1,
-                Duration.ZERO);
+                Duration.ZERO,
+                OptionalInt.empty());
     }
 
     private void start(int voters) {

@@ -65,7 +65,7 @@ public final class SecureCluster implements AutoCloseable {
         return JsonMapper.shared().readTree(login()).path("token").asString();
     }
 
-    private Path login() {
+    public Path login() {
         return nodes.directory().resolve("login.json");
     }
 

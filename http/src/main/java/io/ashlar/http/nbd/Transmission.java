@@ -1,0 +1,213 @@
+package io.ashlar.http.nbd;
+
+import io.ashlar.common.Sizes;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The transmission phase of one NBD connection. It serves one request at a time, and holds one
+ * piece of data at a time. Not thread-safe.
+ */
+final class Transmission {
+    static final int READ_BYTES_MAX = 32 << 20;
+
+    /** For the rest of a request, and for each piece of a reply. An idle connection stays open. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private static final int DESCRIPTORS_MAX = 8192;
+
+    private static final int REQUEST_MAGIC = 0x25609513;
+    private static final int SIMPLE_REPLY_MAGIC = 0x67446698;
+    private static final int STRUCTURED_REPLY_MAGIC = 0x668e33ef;
+
+    private static final int CMD_READ = 0;
+    private static final int CMD_WRITE = 1;
+    private static final int CMD_DISC = 2;
+    private static final int CMD_TRIM = 4;
+    private static final int CMD_WRITE_ZEROES = 6;
+    private static final int CMD_BLOCK_STATUS = 7;
+    private static final int CMD_FLAG_REQ_ONE = 8;
+
+    private static final int REPLY_TYPE_OFFSET_DATA = 1;
+    private static final int REPLY_TYPE_OFFSET_HOLE = 2;
+    private static final int REPLY_TYPE_BLOCK_STATUS = 5;
+    private static final int REPLY_TYPE_ERROR = 1 << 15 | 1;
+
+    private record Request(int flags, int command, long cookie, long offset, long length) {}
+
+    private final ClientStream stream;
+    private final DataInputStream in;
+    private final DataOutputStream out;
+    private final Export export;
+    private final boolean isStructured;
+    private final List<MetadataContext> contexts;
+
+    /**
+     * @param contexts by their ids
+     */
+    Transmission(
+            ClientStream stream,
+            Export export,
+            boolean isStructured,
+            List<MetadataContext> contexts) {
+        this.stream = stream;
+        this.in = stream.in();
+        this.out = stream.out();
+        this.export = export;
+        this.isStructured = isStructured;
+        this.contexts = contexts;
+    }
+
+    /** Returns when the client disconnects. */
+    void run() throws IOException {
+        for (Request request = next(); request.command != CMD_DISC; request = next()) {
+            try {
+                export.checkToken();
+                switch (request.command) {
+                    case CMD_READ -> read(request);
+                    case CMD_BLOCK_STATUS -> blockStatus(request);
+                    case CMD_WRITE, CMD_TRIM, CMD_WRITE_ZEROES ->
+                            throw new NbdException(
+                                    NbdException.Kind.FORBIDDEN, "the export is read-only");
+                    default ->
+                            throw new NbdException(
+                                    NbdException.Kind.UNSUPPORTED, "the command is not supported");
+                }
+            } catch (NbdException e) {
+                fail(request, e);
+            }
+            out.flush();
+        }
+    }
+
+    private Request next() throws IOException {
+        stream.clearDeadline();
+        if (in.readInt() != REQUEST_MAGIC) {
+            throw new ProtocolException("a request has the wrong magic number");
+        }
+        stream.closeAfter(TIMEOUT);
+        Request request =
+                new Request(
+                        in.readUnsignedShort(),
+                        in.readUnsignedShort(),
+                        in.readLong(),
+                        in.readLong(),
+                        Integer.toUnsignedLong(in.readInt()));
+        if (request.command == CMD_WRITE) {
+            in.skipNBytes(request.length);
+        }
+        stream.clearDeadline();
+        return request;
+    }
+
+    private void checkRange(Request request, long lengthMax) throws NbdException {
+        if (request.length == 0 || request.length > lengthMax) {
+            throw new NbdException(
+                    NbdException.Kind.INVALID, "ask for 1 to " + lengthMax + " bytes");
+        }
+        if (request.offset < 0 || request.offset > export.bytes() - request.length) {
+            throw new NbdException(
+                    NbdException.Kind.INVALID, "the export has only " + export.bytes() + " bytes");
+        }
+    }
+
+    private void read(Request request) throws IOException, NbdException {
+        checkRange(request, READ_BYTES_MAX);
+        long end = request.offset + request.length;
+        for (long at = request.offset; at < end; ) {
+            int skipped = (int) (at % Sizes.BLOCK_BYTES);
+            int length = (int) Math.min(end - at, Export.PIECE_BYTES_MAX - skipped);
+            byte[] blocks = readPiece(request, at, skipped, length);
+            stream.closeAfter(TIMEOUT);
+            boolean isLast = at + length == end;
+            if (!isStructured) {
+                if (at == request.offset) {
+                    simpleReply(request, 0);
+                }
+                out.write(
+                        blocks.length == 0 ? new byte[skipped + length] : blocks, skipped, length);
+            } else if (blocks.length == 0) {
+                chunk(request, REPLY_TYPE_OFFSET_HOLE, isLast, Long.BYTES + Integer.BYTES);
+                out.writeLong(at);
+                out.writeInt(length);
+            } else {
+                chunk(request, REPLY_TYPE_OFFSET_DATA, isLast, Long.BYTES + length);
+                out.writeLong(at);
+                out.write(blocks, skipped, length);
+            }
+            at += length;
+        }
+    }
+
+    private byte[] readPiece(Request request, long at, int skipped, int length)
+            throws IOException, NbdException {
+        stream.clearDeadline();
+        try {
+            return export.read(
+                    at - skipped,
+                    Math.ceilDiv(skipped + length, Sizes.BLOCK_BYTES) * Sizes.BLOCK_BYTES);
+        } catch (NbdException e) {
+            if (!isStructured && at > request.offset) {
+                // A simple reply has already reported success, so only a disconnect can take that
+                // back.
+                throw new IOException(e.getMessage(), e);
+            }
+            throw e;
+        }
+    }
+
+    private void blockStatus(Request request) throws IOException, NbdException {
+        checkRange(request, Integer.toUnsignedLong(-1));
+        if (contexts.isEmpty()) {
+            throw new NbdException(NbdException.Kind.INVALID, "no metadata context was selected");
+        }
+        int descriptorsMax = (request.flags & CMD_FLAG_REQ_ONE) != 0 ? 1 : DESCRIPTORS_MAX;
+        for (int id = 0; id < contexts.size(); id++) {
+            stream.clearDeadline();
+            List<MetadataContext.Descriptor> descriptors =
+                    contexts.get(id).describe(request.offset, request.length, descriptorsMax);
+            stream.closeAfter(TIMEOUT);
+            chunk(
+                    request,
+                    REPLY_TYPE_BLOCK_STATUS,
+                    id == contexts.size() - 1,
+                    Integer.BYTES + 2 * Integer.BYTES * descriptors.size());
+            out.writeInt(id);
+            for (MetadataContext.Descriptor descriptor : descriptors) {
+                out.writeInt(descriptor.length());
+                out.writeInt(descriptor.flags());
+            }
+        }
+    }
+
+    private void fail(Request request, NbdException error) throws IOException {
+        stream.closeAfter(TIMEOUT);
+        if (!isStructured) {
+            simpleReply(request, error.kind.errorNumber);
+            return;
+        }
+        byte[] text = error.text();
+        chunk(request, REPLY_TYPE_ERROR, true, Integer.BYTES + Short.BYTES + text.length);
+        out.writeInt(error.kind.errorNumber);
+        out.writeShort(text.length);
+        out.write(text);
+    }
+
+    private void simpleReply(Request request, int errorNumber) throws IOException {
+        out.writeInt(SIMPLE_REPLY_MAGIC);
+        out.writeInt(errorNumber);
+        out.writeLong(request.cookie);
+    }
+
+    private void chunk(Request request, int type, boolean isLast, int length) throws IOException {
+        out.writeInt(STRUCTURED_REPLY_MAGIC);
+        out.writeShort(isLast ? 1 : 0);
+        out.writeShort(type);
+        out.writeLong(request.cookie);
+        out.writeInt(length);
+    }
+}
