@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.iscsi.IscsiSession;
+import io.ashlar.systemtests.iscsi.ScsiCommand;
+import io.ashlar.systemtests.iscsi.ScsiResult;
+import io.ashlar.systemtests.iscsi.SessionOptions;
 import io.ashlar.systemtests.multipath.HardError;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +29,7 @@ import org.junit.jupiter.api.Test;
 @Tag("needs.root")
 final class DiskFilledByOthersIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int SOFT_THRESHOLD_REACHED = 0x3807;
     private static final int KEPT_MIB = 16;
 
     private final List<Path> mounts = new ArrayList<>();
@@ -51,6 +57,7 @@ final class DiskFilledByOthersIT {
             }
             cluster.start();
             try {
+                crossTheThreshold(cluster);
                 fillAndFree(cluster);
             } catch (Exception | AssertionError failure) {
                 System.out.println(cluster.logTails());
@@ -62,6 +69,40 @@ final class DiskFilledByOthersIT {
             }
         }
         cluster.destroy();
+    }
+
+    /** The hosts of all nodes are warned once, when the device of one is nearly full. */
+    private void crossTheThreshold(DevCluster cluster) throws Exception {
+        ScsiCommand probe = ScsiCommand.testUnitReady(cluster.volume("thin", "64MiB"));
+        Path filler = mounts.getLast().resolve("filler");
+        try (var session =
+                IscsiSession.login(SessionOptions.of(cluster.portal(1), cluster.targetName()))) {
+            Waiting.until(
+                    "the unit is ready", TIMEOUT, () -> session.execute(probe, TIMEOUT).isGood());
+            FileStore store = Files.getFileStore(mounts.getLast());
+            long bytes = store.getUsableSpace() - store.getTotalSpace() / 10;
+            Program.run(TIMEOUT, "fallocate", "-l", Long.toString(bytes), filler.toString())
+                    .orThrow();
+            Waiting.until(
+                    "the soft threshold is reported",
+                    TIMEOUT,
+                    () -> {
+                        ScsiResult result = session.execute(probe, TIMEOUT);
+                        return result.senseKey() == ScsiResult.UNIT_ATTENTION
+                                && result.asc() == SOFT_THRESHOLD_REACHED;
+                    });
+            for (int i = 0; i < 10; i++) {
+                Thread.sleep(500);
+                assertThat(session.execute(probe, TIMEOUT).asc())
+                        .isNotEqualTo(SOFT_THRESHOLD_REACHED);
+            }
+        }
+        Files.delete(filler);
+        Waiting.until(
+                "no device is nearly full",
+                TIMEOUT,
+                () -> !cluster.device(3, 0).path("nearlyFull").asBoolean(false));
+        cluster.awaitHealthy();
     }
 
     private void fillAndFree(DevCluster cluster) throws Exception {

@@ -23,6 +23,8 @@ final class LoginPhase {
     private final OutputStream out;
     private final int cmdSn;
     private final Map<String, String> answers = new HashMap<>();
+    private int tsih;
+    private int connectionId;
     private int expStatSn;
     private int expCmdSn;
     private int maxCmdSn;
@@ -37,6 +39,18 @@ final class LoginPhase {
 
     /** Logs in; afterwards the accessors tell the sequence numbers to go on with. */
     Negotiated run(boolean discovery) throws IOException {
+        return Negotiated.of(options, negotiate(discovery, Negotiated.offers(options, discovery)));
+    }
+
+    /** Makes the login add a connection to the session of another. */
+    void join(LoginPhase leading) {
+        tsih = leading.tsih;
+        connectionId = leading.connectionId + 1;
+    }
+
+    /** Logs in with these operational keys, and returns the target's answers. */
+    Map<String, String> negotiate(boolean discovery, Map<String, String> offers)
+            throws IOException {
         Map<String, String> security = new LinkedHashMap<>();
         security.put("InitiatorName", options.initiatorName());
         security.put("SessionType", discovery ? "Discovery" : "Normal");
@@ -45,8 +59,8 @@ final class LoginPhase {
         }
         security.put("AuthMethod", "None");
         stage(SECURITY, OPERATIONAL, security);
-        stage(OPERATIONAL, FULL_FEATURE, Negotiated.offers(options, discovery));
-        return Negotiated.of(options, answers);
+        stage(OPERATIONAL, FULL_FEATURE, offers);
+        return answers;
     }
 
     int expStatSn() {
@@ -92,7 +106,7 @@ final class LoginPhase {
         int qualifier = options.isidQualifier();
         byte[] isid = {(byte) 0x80, 0x41, 0x53, 0x48, (byte) (qualifier >> 8), (byte) qualifier};
         request.set8(1, 0x80 | (current << 2) | next).setBytes(8, isid);
-        request.set32(24, cmdSn).set32(28, expStatSn);
+        request.set16(14, tsih).set16(20, connectionId).set32(24, cmdSn).set32(28, expStatSn);
         request.write(out);
         out.flush();
     }
@@ -110,6 +124,9 @@ final class LoginPhase {
             throw new ProtocolViolation("StatSN %d, expected %d".formatted(statSn, expStatSn));
         }
         started = true;
+        if (tsih == 0) {
+            tsih = response.int16(14);
+        }
         expStatSn = statSn + 1;
         expCmdSn = response.int32(28);
         maxCmdSn = response.int32(32);

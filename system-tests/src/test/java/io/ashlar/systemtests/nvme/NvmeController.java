@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * One path of a host to a node: an admin queue and one I/O queue, for namespaces with blocks of 512
@@ -16,6 +17,8 @@ public final class NvmeController implements AutoCloseable {
     public static final int PATH_ERROR = 0x300;
 
     private static final int BLOCK_BYTES = 512;
+    private static final int FUSE_OFFSET = 9;
+    private static final int IDENTIFY = 0x06;
     private static final int SET_FEATURES = 0x09;
     private static final int EVENT_REQUEST = 0x0C;
     private static final int EVENT_CONFIGURATION = 0x0B;
@@ -123,6 +126,37 @@ public final class NvmeController implements AutoCloseable {
     /** Retries after path errors. */
     public byte[] read(int namespace, long block, int bytes) throws IOException {
         return retrying(transfer(0x02, namespace, block, bytes), NONE, bytes).data();
+    }
+
+    /**
+     * Writes with data outside the capsule, once.
+     *
+     * @param sentBytes after which it stops sending
+     * @return whether the write has succeeded
+     */
+    boolean tryWrite(int namespace, byte[] data, int sentBytes) throws IOException {
+        NvmeQueue.Completion completion =
+                io.transfer(transfer(0x01, namespace, 0, data.length), data, sentBytes);
+        return completion != null && completion.status() == 0;
+    }
+
+    /** NAWUPF of Identify Namespace, in bytes. */
+    int atomicBytes(int namespace) throws IOException {
+        byte[] data =
+                succeeded(admin.execute(NvmeQueue.entry(IDENTIFY, namespace), NONE, 4096)).data();
+        return (Short.toUnsignedInt(NvmeQueue.buffer(data.length).put(data).getShort(36)) + 1)
+                * BLOCK_BYTES;
+    }
+
+    /** Sends a fused Compare and Write of the first block, and returns the statuses of both. */
+    List<Integer> compareAndWrite(int namespace, byte[] expected, byte[] data) throws IOException {
+        byte[] compare = io.capsule(transfer(0x05, namespace, 0, BLOCK_BYTES), expected, 0);
+        byte[] write = io.capsule(transfer(0x01, namespace, 0, BLOCK_BYTES), data, 0);
+        compare[FUSE_OFFSET] |= 1;
+        write[FUSE_OFFSET] |= 2;
+        io.send(compare);
+        io.send(write);
+        return List.of(io.completion().status(), io.completion().status());
     }
 
     /** Sends a read without waiting for it; at most 32 may be outstanding. */

@@ -7,6 +7,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
+import java.util.Arrays;
 
 /** One connection of a host, without digests. Completions are not matched to commands. */
 final class NvmeQueue implements AutoCloseable {
@@ -15,7 +16,11 @@ final class NvmeQueue implements AutoCloseable {
     private static final int CAPSULE_HEADER_BYTES = 72;
     private static final int CAPSULE = 0x04;
     private static final int RESPONSE = 0x05;
+    private static final int DATA_TO_TARGET = 0x06;
     private static final int DATA_TO_HOST = 0x07;
+    private static final int LAST_PDU = 0x04;
+    private static final int DATA_HEADER_BYTES = 24;
+    private static final int SEGMENT_BYTES = 64 * 1024;
 
     /**
      * @param status status code type and status code; 0 is success
@@ -77,21 +82,59 @@ final class NvmeQueue implements AutoCloseable {
         return completion();
     }
 
+    /**
+     * Sends a write whose data the target requests.
+     *
+     * @param sentBytes after which it stops; if that is not all, it returns null
+     */
+    Completion transfer(ByteBuffer entry, byte[] out, int sentBytes) throws IOException {
+        send(capsule(entry, new byte[0], out.length));
+        while (true) {
+            ByteBuffer request = receive();
+            if (request.get(0) == RESPONSE) {
+                return decode(request, new byte[0]);
+            }
+            int end = request.getInt(12) + request.getInt(16);
+            for (int at = request.getInt(12); at < end; at += SEGMENT_BYTES) {
+                if (at >= sentBytes) {
+                    return null;
+                }
+                int bytes = Math.min(SEGMENT_BYTES, end - at);
+                ByteBuffer pdu = buffer(DATA_HEADER_BYTES + bytes);
+                pdu.put((byte) DATA_TO_TARGET).put((byte) (at + bytes == end ? LAST_PDU : 0));
+                pdu.put((byte) DATA_HEADER_BYTES)
+                        .put((byte) DATA_HEADER_BYTES)
+                        .putInt(pdu.capacity());
+                pdu.putInt(request.getInt(8)).putInt(at).putInt(bytes).putInt(0);
+                send(pdu.put(out, at, bytes).array());
+            }
+        }
+    }
+
+    private ByteBuffer receive() throws IOException {
+        ByteBuffer common = buffer(COMMON_HEADER_BYTES);
+        in.readFully(common.array());
+        ByteBuffer pdu = buffer(common.getInt(4)).put(common.array());
+        in.readFully(pdu.array(), COMMON_HEADER_BYTES, pdu.remaining());
+        return pdu;
+    }
+
+    private static Completion decode(ByteBuffer response, byte[] data) {
+        return new Completion((response.getShort(22) >>> 1) & 0x7FF, response.getLong(8), data);
+    }
+
     Completion completion() throws IOException {
         byte[] data = {};
         while (true) {
-            ByteBuffer common = buffer(COMMON_HEADER_BYTES);
-            in.readFully(common.array());
-            ByteBuffer pdu = buffer(common.getInt(4)).put(common.array());
-            in.readFully(pdu.array(), COMMON_HEADER_BYTES, pdu.remaining());
+            ByteBuffer pdu = receive();
             if (pdu.get(0) == RESPONSE) {
-                return new Completion((pdu.getShort(22) >>> 1) & 0x7FF, pdu.getLong(8), data);
+                return decode(pdu, data);
             }
             if (pdu.get(0) != DATA_TO_HOST) {
                 throw new IOException("unexpected PDU of type " + pdu.get(0));
             }
-            data = new byte[pdu.getInt(16)];
-            pdu.get(pdu.get(3), data);
+            data = Arrays.copyOf(data, pdu.getInt(12) + pdu.getInt(16));
+            pdu.get(pdu.get(3), data, pdu.getInt(12), pdu.getInt(16));
         }
     }
 
