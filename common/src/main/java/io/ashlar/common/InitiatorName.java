@@ -5,6 +5,7 @@ import java.text.Normalizer;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The names of hosts. They reach logs, inter-node messages and the control state, so overlong names
@@ -20,6 +21,8 @@ public final class InitiatorName {
     /** Case-sensitive, so that a stored name, which is in lower case, never matches. */
     private static final Pattern SETTING =
             Pattern.compile("(?m)^[ \\t]*InitiatorName[ \\t]*=[ \\t]*(\\S*)[ \\t]*$");
+
+    private static final String CSI_AUTHORITY = ".2026-11.io.ashlar:csi:";
 
     private InitiatorName() {}
 
@@ -42,6 +45,23 @@ public final class InitiatorName {
         String text = input.replace("\uFEFF", "").strip();
         Matcher setting = SETTING.matcher(text);
         return normalized(setting.find() ? setting.group(1) : text);
+    }
+
+    /**
+     * The start of the names that a project's CSI driver gives its nodes.
+     *
+     * @param type {@code iqn} or {@code nqn}
+     */
+    public static String csiPrefix(String type, String project) {
+        return normalized(type + CSI_AUTHORITY + project + ":");
+    }
+
+    /** Whether a name is reserved for the CSI driver of a project other than this one. */
+    public static boolean isOfOtherCsiDriver(String name, String project) {
+        return Stream.of("iqn", "nqn")
+                .anyMatch(type ->
+                        name.startsWith(type + CSI_AUTHORITY)
+                                && !name.startsWith(csiPrefix(type, project)));
     }
 
     /** Whether an iSCSI initiator can log in with it. Real ones ignore most of RFC 7143's rules. */

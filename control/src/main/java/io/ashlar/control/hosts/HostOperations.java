@@ -6,6 +6,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
+import io.ashlar.control.core.ProjectContext;
 import io.ashlar.control.views.ClusterViews;
 import io.ashlar.control.volumes.Unmapping;
 import io.ashlar.metadata.hosts.HostCommand;
@@ -54,6 +55,7 @@ public final class HostOperations {
                             + " /etc/iscsi/initiatorname.iscsi, and for NVMe in"
                             + " /etc/nvme/hostnqn");
         }
+        requireNotReserved(name);
         control.submit(new HostCommand.CreateHost(name));
         return show(name);
     }
@@ -65,9 +67,22 @@ public final class HostOperations {
                     "'" + nqn + "' is not an NQN",
                     "copy what the host has in /etc/nvme/hostnqn, such as nqn.2014-08.org.nvmexpress:uuid:...");
         }
+        requireNotReserved(nqn);
         new Lockouts(control).checkNewNqn(name, nqn, force);
         control.submit(new HostCommand.SetNqn(name, nqn, true));
         return show(name);
+    }
+
+    /**
+     * The CSI driver's names are predictable, so a tenant could otherwise take those of another.
+     */
+    private static void requireNotReserved(String name) {
+        String project = ProjectContext.project();
+        if (!project.isEmpty() && InitiatorName.isOfOtherCsiDriver(name, project)) {
+            throw ControlException.invalid(
+                    "'" + name + "' is reserved for the CSI driver of another project",
+                    "give the initiator name that your host itself shows");
+        }
     }
 
     public Schemas.Host removeNqn(String host, String nqn) {

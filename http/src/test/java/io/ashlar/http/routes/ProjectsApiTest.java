@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -299,5 +300,27 @@ class ProjectsApiTest extends ProjectFixture {
                 call(acme, "PUT", "/v1/hosts/nqn.2026-01.x/chap", "{'secret':'tell-nobody-1'}"),
                 409,
                 "locks_out");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "iqn.2026-11.io.ashlar:csi:%s:w1",
+                "IQN.2026-11.IO.ASHLAR:CSI:%s:w2",
+                "nqn.2026-11.io.ashlar:csi:%s:w1"
+            })
+    void aTenantCannotTakeTheHostNamesOfAnothersCsiDriver(String pattern) throws Exception {
+        String token = project("acme", "{}");
+        ok(token, "POST", "/v1/hosts", "{'name':'h'}");
+        for (String other : List.of("beta", "acme2")) {
+            String name = pattern.formatted(other);
+            assertRefused(
+                    call(token, "POST", "/v1/hosts", "{'name':'" + name + "'}"), 400, "reserved");
+            if (name.startsWith("nqn")) {
+                assertRefused(call(token, "PUT", "/v1/hosts/h/nqns/" + name, ""), 400, "reserved");
+            }
+        }
+        ok(token, "POST", "/v1/hosts", "{'name':'" + pattern.formatted("acme") + "'}");
+        ok(ROOT, "POST", "/v1/hosts", "{'name':'" + pattern.formatted("beta") + "'}");
     }
 }

@@ -60,8 +60,7 @@ public record NodeId(String name) {
     }
 
     private static String initiatorPrefix(Protocol protocol, String project) {
-        String type = protocol == Protocol.ISCSI ? "iqn" : "nqn";
-        return InitiatorName.normalized(type + ".2026-11.io.ashlar:csi:" + project + ":");
+        return InitiatorName.csiPrefix(protocol == Protocol.ISCSI ? "iqn" : "nqn", project);
     }
 
     @Override
