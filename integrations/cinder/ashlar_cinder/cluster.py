@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import urllib.parse
-from typing import Iterator, Mapping, cast
+from typing import Iterator, Mapping, Sequence, cast
 
 from ashlar_cinder import schemas
 from ashlar_cinder.client import ApiError, AshlarError, Client
@@ -95,9 +95,10 @@ class Cluster:
     def snapshot(self, volume: str, snapshot: str) -> schemas.Snapshot:
         return cast(schemas.Snapshot, self._request("GET", _path("volumes", volume, "snapshots", snapshot)))
 
-    def create_snapshot(self, volume: str, name: str, labels: Mapping[str, str]) -> schemas.Snapshot:
-        body = {"volumes": [volume], "name": name, "labels": labels, "existOk": True}
-        return cast(schemas.Snapshot, self._request("POST", _path("snapshots"), body)[0])
+    def create_snapshots(self, volumes: Sequence[str], name: str, labels: Mapping[str, str]) -> list[schemas.Snapshot]:
+        """Take snapshots at one point in time, and return them in the order of the volumes."""
+        body = {"volumes": list(volumes), "name": name, "labels": labels, "existOk": True}
+        return cast("list[schemas.Snapshot]", self._request("POST", _path("snapshots"), body))
 
     def delete_snapshot(self, volume: str, snapshot: str) -> None:
         """Delete a snapshot. Its clones keep their data."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import logging
-from typing import Any, Iterable, Iterator, Mapping
+from typing import Any, Iterable, Iterator, Mapping, Sequence
 
 from cinder import exception, interface
 from cinder.volume import configuration, driver, volume_types, volume_utils
@@ -15,7 +15,19 @@ from ashlar_cinder.attachments import Attachments
 from ashlar_cinder.client import ApiError, AshlarError
 from ashlar_cinder.cluster import Cluster, by_id, ignoring
 from ashlar_cinder.manageable import ExistingRef, Manageable
-from ashlar_cinder.objects import GIB, LABEL, Connector, Snapshot, Volume, claim, lock, reference, whole_gib
+from ashlar_cinder.objects import (
+    GIB,
+    LABEL,
+    Connector,
+    GroupSnapshot,
+    Snapshot,
+    Volume,
+    claim,
+    group_snapshot_name,
+    lock,
+    reference,
+    whole_gib,
+)
 from ashlar_cinder.options import OPTIONS, Settings
 from ashlar_cinder.transports import TRANSPORTS
 
@@ -96,6 +108,7 @@ class AshlarDriver(driver.VolumeDriver):
             # The capacity is a limit on provisioned sizes, so it must not be multiplied.
             "max_over_subscription_ratio": 1.0,
             "multiattach": True,
+            "consistent_group_snapshot_enabled": True,
             "online_extend_support": True,
             "QoS_support": True,
             "sparse_copy_volume": True,
@@ -183,7 +196,7 @@ class AshlarDriver(driver.VolumeDriver):
 
     @_cinder_errors()
     def create_snapshot(self, snapshot: Snapshot) -> ModelUpdate:
-        created = self._cluster.create_snapshot(reference(snapshot.volume), snapshot.name, {LABEL: snapshot.id})
+        [created] = self._cluster.create_snapshots([reference(snapshot.volume)], snapshot.name, {LABEL: snapshot.id})
         return {"provider_id": created["id"]}
 
     def delete_snapshot(self, snapshot: Snapshot) -> None:
@@ -198,7 +211,37 @@ class AshlarDriver(driver.VolumeDriver):
         """A revert is atomic, so Cinder needs no snapshot to recover from a partial one."""
         return False
 
+    # Groups. Ashlar has no object for one, so Cinder's generic code does the rest.
+
+    @_cinder_errors()
+    def create_group_snapshot(
+        self, context: object, group_snapshot: GroupSnapshot, snapshots: Sequence[Snapshot]
+    ) -> tuple[ModelUpdate, list[ModelUpdate]]:
+        volumes = [reference(each.volume) for each in snapshots]
+        taken = self._cluster.create_snapshots(volumes, group_snapshot_name(group_snapshot.id), {}) if volumes else []
+        updates: list[ModelUpdate] = []
+        for snapshot, volume, created in zip(snapshots, volumes, taken):
+            self._cluster.label_snapshot(volume, by_id(created["id"]), {LABEL: snapshot.id})
+            updates.append({"id": snapshot.id, "status": "available", "provider_id": created["id"]})
+        return {"status": "available"}, updates
+
     # Attachments
+
+    def copy_volume_to_image(self, context: object, volume: Volume, image_service: object, image_meta: object) -> None:
+        """Upload an attached volume from a temporary clone.
+
+        Cinder attaches the volume without an attachment record. If an instance on the same host has it, the detachment
+        afterwards would remove that instance's device and mapping.
+        """
+        if not volume.volume_attachment:
+            super().copy_volume_to_image(context, volume, image_service, image_meta)
+            return
+        clone = self._create_temp_cloned_volume(context, volume)
+        try:
+            super().copy_volume_to_image(context, clone, image_service, image_meta)
+        finally:
+            self.delete_volume(clone)
+            clone.destroy()
 
     def create_export(self, context: object, volume: Volume, connector: Connector) -> None:
         """One target serves all volumes, so only ``initialize_connection`` has work to do."""

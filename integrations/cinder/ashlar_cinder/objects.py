@@ -44,12 +44,25 @@ class Snapshot(Protocol):
     id: str
     name: str
     provider_id: str | None
+    group_snapshot_id: str | None
     volume: Volume
+
+
+class GroupSnapshot(Protocol):
+    id: str
+
+
+def group_snapshot_name(group_snapshot_id: str) -> str:
+    """Return the name that all snapshots of a group snapshot have."""
+    return f"group-snapshot-{group_snapshot_id}"
 
 
 def reference(item: Volume | Snapshot) -> str:
     """Return how the API refers to it. Only the name is known if its creation was interrupted."""
-    return by_id(item.provider_id) if item.provider_id and UUID.fullmatch(item.provider_id) else item.name
+    if item.provider_id and UUID.fullmatch(item.provider_id):
+        return by_id(item.provider_id)
+    group_snapshot_id = getattr(item, "group_snapshot_id", None)
+    return group_snapshot_name(group_snapshot_id) if group_snapshot_id else item.name
 
 
 def claim(item: schemas.Volume | schemas.Snapshot) -> str | None:

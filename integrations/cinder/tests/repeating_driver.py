@@ -8,7 +8,7 @@ from ashlar_cinder.driver import AshlarDriver
 OPERATIONS = """
     create_volume create_cloned_volume create_volume_from_snapshot delete_volume extend_volume retype
     create_snapshot delete_snapshot revert_to_snapshot initialize_connection terminate_connection
-    manage_existing unmanage manage_existing_snapshot unmanage_snapshot
+    create_group_snapshot manage_existing unmanage manage_existing_snapshot unmanage_snapshot
 """.split()
 
 

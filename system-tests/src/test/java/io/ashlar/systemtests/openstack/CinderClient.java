@@ -16,7 +16,7 @@ import tools.jackson.databind.node.MissingNode;
 record CinderClient(JsonApi api) {
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /** A volume or a snapshot. */
+    /** A volume, a group, or a snapshot of either. */
     record Item(String kind, String id) {
         String path() {
             return "/" + kind + "s/" + id;
@@ -73,6 +73,21 @@ record CinderClient(JsonApi api) {
 
     Item snapshot(Item volume) throws Exception {
         return create("/snapshots", "snapshot", Map.of("volume_id", volume.id));
+    }
+
+    /**
+     * @param field that names the source in the request
+     */
+    Item groupFrom(String field, Item source) throws Exception {
+        Map<String, ?> action = Map.of("create-from-src", Map.of(field, source.id));
+        var group = new Item("group", id(api.post("/groups/action", action).path("group")));
+        assertThat(settle(group)).as("the new %s", group).isEqualTo("available");
+        return group;
+    }
+
+    /** With its volumes. */
+    void deleteGroup(Item group) throws Exception {
+        assertThat(act(group, "delete", Map.of("delete-volumes", true))).isEqualTo("deleted");
     }
 
     JsonNode show(Item item) throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.ashlar.systemtests.cluster.JsonApi;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.openstack.CinderClient.Item;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -212,6 +213,91 @@ final class CinderIT {
         cinder.detach(current);
         assertNoAccess(current);
         cinder.delete(volume);
+    }
+
+    @Test
+    @Order(6)
+    void aForcedUploadLeavesTheDiskOfAnInstanceOnTheSameHost() throws Exception {
+        Item volume = cinder.volume(cloud.type(ISCSI), 1);
+        Attachment disk = cinder.attach(volume, HOST_A);
+        disk.write(0, 7);
+        int volumes = ashlar.get("/volumes").size();
+        int records = cinder.api().get("/volumes?all_tenants=1").path("volumes").size();
+
+        assertThat(
+                        cloud.service()
+                                .uploadToImage(
+                                        ISCSI, volume.id(), HOST_A.get("initiator").toString()))
+                .contains("first byte: 7");
+
+        disk.assertHolds(0, 7);
+        assertThat(ashlar.get("/volumes")).hasSize(volumes);
+        assertThat(cinder.api().get("/volumes?all_tenants=1").path("volumes")).hasSize(records);
+        cinder.detach(disk);
+        cinder.delete(volume);
+    }
+
+    @Order(6)
+    @ParameterizedTest
+    @ValueSource(strings = {NVME, REPEATING})
+    void aGroupsSnapshotsAreFromOnePointInTime(String backend) throws Exception {
+        Map<String, ?> type =
+                Map.of(
+                        "name",
+                        backend,
+                        "group_specs",
+                        Map.of("consistent_group_snapshot_enabled", "<is> True"));
+        cinder.api().post("/group_types", Map.of("group_type", type));
+        Item group =
+                cinder.create(
+                        "/groups",
+                        "group",
+                        Map.of(
+                                "group_type",
+                                backend,
+                                "volume_types",
+                                List.of(cloud.type(backend))));
+        List<Attachment> disks = new ArrayList<>();
+        for (int size = 1; size <= 2; size++) {
+            Map<String, ?> fields =
+                    Map.of(
+                            "volume_type",
+                            cloud.type(backend),
+                            "size",
+                            size,
+                            "group_id",
+                            group.id());
+            disks.add(cinder.attach(cinder.create("/volumes", "volume", fields), HOST_A));
+            disks.getLast().write(0, size);
+        }
+
+        Item snapshot =
+                cinder.create("/group_snapshots", "group_snapshot", Map.of("group_id", group.id()));
+        JsonNode members = ashlar.get("/snapshots?name=group-snapshot-" + snapshot.id());
+        assertThat(members).hasSize(2);
+        assertThat(members.findValuesAsString("created"))
+                .containsOnly(members.at("/0/created").asString());
+        for (int size = 1; size <= 2; size++) {
+            disks.get(size - 1).write(0, 10 + size);
+        }
+        Item restored = cinder.groupFrom("group_snapshot_id", snapshot);
+        cinder.detach(disks.toArray(Attachment[]::new));
+        Item cloned = cinder.groupFrom("source_group_id", group);
+
+        cinder.delete(snapshot);
+        cinder.deleteGroup(group);
+        assertThat(ashlar.get("/snapshots").findValuesAsString("name"))
+                .noneMatch(name -> name.startsWith("group-"));
+        for (Item copy : List.of(restored, cloned)) {
+            JsonNode volumes =
+                    cinder.api().get("/volumes/detail?group_id=" + copy.id()).path("volumes");
+            assertThat(volumes).hasSize(2);
+            for (JsonNode each : volumes) {
+                int pattern = each.path("size").asInt() + (copy.equals(cloned) ? 10 : 0);
+                assertHolds(new Item("volume", each.path("id").asString()), Map.of(0L, pattern));
+            }
+            cinder.deleteGroup(copy);
+        }
     }
 
     /** The test plays Nova, which copies the data of an attached volume. */

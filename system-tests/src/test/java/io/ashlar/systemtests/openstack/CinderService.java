@@ -80,6 +80,7 @@ final class CinderService implements AutoCloseable {
     private final Path directory;
     private final Path debian13;
     private final Path python;
+    private final List<String> configurationOptions = new ArrayList<>();
     private Process process;
 
     /** Unpacks Cinder unless that was done, and builds and unpacks the driver's package. */
@@ -143,8 +144,9 @@ final class CinderService implements AutoCloseable {
                 new ArrayList<>(List.of(python.toString(), tests + "/run_cinder.py"));
         for (int i = 0; i < files.size(); i++) {
             Path file = Files.writeString(directory.resolve("cinder" + i + ".conf"), files.get(i));
-            command.add("--config-file=" + file);
+            configurationOptions.add("--config-file=" + file);
         }
+        command.addAll(configurationOptions);
         process = Program.start(environment(), command, directory.resolve("cinder.out"), logFile());
         var http = new ApiClient(TlsContexts.none(), Duration.ofSeconds(30));
         var api = new JsonApi(http, "http://127.0.0.1:%d/v3/%s".formatted(port, PROJECT), HEADERS);
@@ -158,6 +160,21 @@ final class CinderService implements AutoCloseable {
                     return api.get("/volumes").has("volumes");
                 });
         return api;
+    }
+
+    /** Has the driver upload a volume on a host with this IQN, and returns what it has read. */
+    String uploadToImage(String backend, String volume, String iqn)
+            throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                python.toString(),
+                                tests + "/upload_to_image.py",
+                                backend,
+                                volume,
+                                iqn));
+        command.addAll(configurationOptions);
+        return Program.run(TIMEOUT, environment(), command).orThrow().output();
     }
 
     /** Changes Cinder's database directly. */
