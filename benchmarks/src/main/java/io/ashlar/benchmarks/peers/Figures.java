@@ -323,7 +323,8 @@ final class Figures {
                         .append(": ")
                         .append(of.version())
                         .append("\n"));
-        return text.toString();
+        // The documentation's lines have at most 120 characters.
+        return text.toString().replaceAll("(?m)^(?=.{121})(.{1,120}) ", "$1\n  ");
     }
 
     private static String processors() {

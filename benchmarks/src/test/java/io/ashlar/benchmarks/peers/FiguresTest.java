@@ -66,6 +66,13 @@ final class FiguresTest {
     }
 
     @Test
+    void wrapsALongDescriptionOfAStore() {
+        var figures = new Figures(directory.resolve("figures.json"), false);
+        figures.put(Contestant.ASHLAR, "word ".repeat(23) + "end", Row.READ_4K_1, measured(1, 1));
+        assertThat(figures.toString()).contains("word\n  word end\n");
+    }
+
+    @Test
     void publishesNoResultOfAnUncommittedBuild() throws IOException {
         String document = "<!-- bench peers -->\n<!-- end -->\n";
         Path page = Files.writeString(directory.resolve("figures.md"), document);
