@@ -4,7 +4,8 @@ import io.ashlar.csi.cluster.Cluster;
 import io.ashlar.csi.cluster.Credentials;
 import io.ashlar.csi.cluster.FailoverClient;
 import io.ashlar.csi.controller.ControllerService;
-import io.ashlar.csi.rpc.UnixSockets;
+import io.ashlar.csi.controller.GroupControllerService;
+import io.ashlar.csi.controller.SnapshotMetadataService;
 import java.io.IOException;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "controller", description = "Serve the controller service.")
@@ -46,10 +48,16 @@ final class ControllerCommand implements Callable<Integer> {
             description = "An operator token of a project.")
     private Path tokenFile;
 
+    @Mixin private ServiceOptions options;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         var cluster = new Cluster(new FailoverClient(nodes, new Credentials(caFile, tokenFile)));
-        UnixSockets.serve(endpoint.getPath(), new IdentityService(), new ControllerService(cluster))
+        options.serve(
+                        endpoint.getPath(),
+                        new ControllerService(cluster),
+                        new GroupControllerService(cluster),
+                        new SnapshotMetadataService(cluster))
                 .awaitTermination();
         return 0;
     }

@@ -8,13 +8,21 @@ import io.ashlar.csi.v1.GetPluginInfoRequest;
 import io.ashlar.csi.v1.GetPluginInfoResponse;
 import io.ashlar.csi.v1.IdentityGrpc;
 import io.ashlar.csi.v1.PluginCapability;
+import io.ashlar.csi.v1.PluginCapability.Service.Type;
 import io.ashlar.csi.v1.ProbeRequest;
 import io.ashlar.csi.v1.ProbeResponse;
 import io.grpc.stub.StreamObserver;
+import java.util.EnumSet;
 
 /** The CSI identity service, which is the same beside the controller and the node service. */
 final class IdentityService extends IdentityGrpc.IdentityImplBase {
     static final String DRIVER_NAME = "csi.ashlar.io";
+
+    private final boolean hasTopology;
+
+    IdentityService(boolean hasTopology) {
+        this.hasTopology = hasTopology;
+    }
 
     @Override
     public void getPluginInfo(
@@ -31,19 +39,25 @@ final class IdentityService extends IdentityGrpc.IdentityImplBase {
     public void getPluginCapabilities(
             GetPluginCapabilitiesRequest request,
             StreamObserver<GetPluginCapabilitiesResponse> observer) {
-        var controller =
-                PluginCapability.Service.newBuilder()
-                        .setType(PluginCapability.Service.Type.CONTROLLER_SERVICE);
+        var services =
+                EnumSet.of(
+                        Type.CONTROLLER_SERVICE,
+                        Type.GROUP_CONTROLLER_SERVICE,
+                        Type.SNAPSHOT_METADATA_SERVICE);
+        if (hasTopology) {
+            services.add(Type.VOLUME_ACCESSIBILITY_CONSTRAINTS);
+        }
+        var response = GetPluginCapabilitiesResponse.newBuilder();
+        for (Type type : services) {
+            response.addCapabilities(
+                    PluginCapability.newBuilder()
+                            .setService(PluginCapability.Service.newBuilder().setType(type)));
+        }
         var expansion =
                 PluginCapability.VolumeExpansion.newBuilder()
                         .setType(PluginCapability.VolumeExpansion.Type.ONLINE);
-        Calls.reply(
-                observer,
-                GetPluginCapabilitiesResponse.newBuilder()
-                        .addCapabilities(PluginCapability.newBuilder().setService(controller))
-                        .addCapabilities(
-                                PluginCapability.newBuilder().setVolumeExpansion(expansion))
-                        .build());
+        response.addCapabilities(PluginCapability.newBuilder().setVolumeExpansion(expansion));
+        Calls.reply(observer, response.build());
     }
 
     /** Does not ask the cluster: a failed probe restarts the driver, which cannot end an outage. */

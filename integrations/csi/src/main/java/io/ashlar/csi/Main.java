@@ -7,6 +7,7 @@ import io.ashlar.csi.model.NodeId;
 import io.ashlar.csi.rpc.CsiException;
 import io.ashlar.csi.rpc.UnixSockets;
 import io.netty.handler.ipfilter.IpSubnetFilterRule;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.util.function.Function;
@@ -37,6 +38,7 @@ public final class Main implements CommandLine.IVersionProvider {
     static CommandLine commandLine() {
         return new CommandLine(new Main())
                 .registerConverter(URI.class, converter(FailoverClient::parseAddress))
+                .registerConverter(InetSocketAddress.class, converter(HealthEndpoint::parseAddress))
                 .registerConverter(NodeId.class, converter(NodeId::ofName))
                 .registerConverter(IpSubnetFilterRule.class, converter(PortalFilter::parseNetwork))
                 .registerConverter(

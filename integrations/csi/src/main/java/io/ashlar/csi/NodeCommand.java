@@ -61,6 +61,8 @@ final class NodeCommand implements Callable<Integer> {
                     "How many volumes the scheduler may attach to this node; 0 for no limit (default: ${DEFAULT-VALUE}).")
     private int volumesMax = 256;
 
+    @CommandLine.Mixin private ServiceOptions options;
+
     @CommandLine.Spec private CommandLine.Model.CommandSpec command;
 
     @Override
@@ -69,8 +71,14 @@ final class NodeCommand implements Callable<Integer> {
             throw new CommandLine.ParameterException(
                     command.commandLine(), "--max-volumes must not be negative");
         }
-        var service = new NodeService(node, volumesMax, stateDirectory, new PortalFilter(networks));
-        Server server = UnixSockets.serve(endpoint.getPath(), new IdentityService(), service);
+        var service =
+                new NodeService(
+                        node,
+                        volumesMax,
+                        options.topology(),
+                        stateDirectory,
+                        new PortalFilter(networks));
+        Server server = options.serve(endpoint.getPath(), service);
         service.startPathMonitor();
         if (registrationDirectory == null) {
             server.awaitTermination();

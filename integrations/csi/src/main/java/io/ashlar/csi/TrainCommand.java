@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -35,10 +36,17 @@ final class TrainCommand implements Callable<Integer> {
         Path socket = directory.resolve("csi.sock");
         var service =
                 new NodeService(
-                        NodeId.ofName("training"), 0, directory, new PortalFilter(List.of()));
+                        NodeId.ofName("training"),
+                        0,
+                        Map.of(),
+                        directory,
+                        new PortalFilter(List.of()));
         Server server =
                 UnixSockets.serve(
-                        socket, new IdentityService(), service, new RegistrationService(socket));
+                        socket,
+                        new IdentityService(false),
+                        service,
+                        new RegistrationService(socket));
         ManagedChannel channel = UnixSockets.connect(socket);
         try {
             RegistrationGrpc.newBlockingStub(channel).getInfo(GetInfoRequest.getDefaultInstance());

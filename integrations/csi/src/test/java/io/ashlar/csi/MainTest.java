@@ -1,14 +1,24 @@
 package io.ashlar.csi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.csi.kubelet.GetInfoRequest;
 import io.ashlar.csi.kubelet.NotifyRegistrationStatusRequest;
 import io.ashlar.csi.kubelet.RegistrationGrpc;
 import io.ashlar.csi.rpc.UnixSockets;
 import io.grpc.ManagedChannel;
+import io.grpc.Server;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +38,7 @@ final class MainTest {
         "node --endpoint=tcp://a:1, 2, not a Unix socket",
         "node --node-name=$(NODE_NAME), 2, spec.nodeName",
         "node --portal-networks=192.0.2.0, 2, not a network",
+        "node --health-address=:0, 2, 1 to 65535",
         "controller --api=http://a, 2, HTTPS",
         "controller --api=2001:db8::1, 2, [IPV6]",
         "controller --endpoint=unix://DIR/s --api=a --ca-file=DIR/ca --token-file=DIR/t, 1, Secret"
@@ -63,6 +74,31 @@ final class MainTest {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    @Test
+    void theHealthEndpointFailsWhenTheSocketIsGone() throws Exception {
+        int port;
+        try (var free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        Path socket = directory.resolve("s");
+        Server server = UnixSockets.serve(socket, new IdentityService(false));
+        InetSocketAddress address = HealthEndpoint.parseAddress("127.0.0.1:" + port);
+        HealthEndpoint.serve(address, socket);
+        var request =
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/healthz")).build();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            assertThat(client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
+                    .isEqualTo(200);
+            Files.delete(socket);
+            assertThat(client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
+                    .isEqualTo(503);
+        } finally {
+            server.shutdownNow();
+        }
+        assertThatThrownBy(() -> HealthEndpoint.serve(address, socket))
+                .hasMessageContaining("--health-address");
     }
 
     private int run(String arguments) {

@@ -21,13 +21,10 @@ import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.ashlar.csi.v1.VolumeContentSource;
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
-import io.ashlar.systemtests.cluster.SecureCluster;
-import io.ashlar.systemtests.nvme.NvmeController;
 import io.ashlar.systemtests.nvme.NvmeError;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,13 +115,13 @@ final class CsiControllerIT {
         Volume volume = csi.create(claim("moving", MIB));
         int namespace = namespace(volume);
         Map<String, String> context = csi.publish(volume, A, RWO);
-        try (var lost = connect(context, 2);
-                var slow = connect(context, 3)) {
+        try (var lost = driver.connect(context, 2);
+                var slow = driver.connect(context, 3)) {
             lost.write(namespace, 0, block(1));
             var delayed = slow.delayWrite(namespace, 0, block(2), BLOCK_BYTES / 2);
             assertFails(Code.FAILED_PRECONDITION, "exclusive", () -> csi.publish(volume, B, RWO));
             csi.unpublish(volume, A);
-            try (var next = connect(csi.publish(volume, B, RWO), 3)) {
+            try (var next = driver.connect(csi.publish(volume, B, RWO), 3)) {
                 assertThat(next.read(namespace, 0, BLOCK_BYTES)).isEqualTo(block(1));
                 next.write(namespace, 0, block(3));
                 assertThat(delayed.deliver()).isNotZero();
@@ -142,7 +139,7 @@ final class CsiControllerIT {
         long farBlock = 40 * MIB / 512;
         Map<String, String> context = csi.publish(original, A, RWO);
         assertThat(context).containsEntry("blank", "true");
-        try (var host = connect(context, 3)) {
+        try (var host = driver.connect(context, 3)) {
             host.write(namespace(original), farBlock, block(7));
         }
         Snapshot snapshot = csi.snapshot(original, "kept");
@@ -158,7 +155,7 @@ final class CsiControllerIT {
         assertThat(restored.getCapacityBytes()).isEqualTo(128 * MIB);
         for (Volume copy : List.of(clone, restored)) {
             assertThat(csi.publish(copy, A, RWO)).containsEntry("blank", "false");
-            try (var host = connect(context, 3)) {
+            try (var host = driver.connect(context, 3)) {
                 assertThat(host.read(namespace(copy), farBlock, BLOCK_BYTES)).isEqualTo(block(7));
             }
         }
@@ -247,6 +244,23 @@ final class CsiControllerIT {
                         .setCapacityRange(CapacityRange.newBuilder().setLimitBytes(MIB))
                         .setVolumeContentSource(snapshot));
         assertThat(listVolumes()).isEqualTo(before);
+    }
+
+    @Test
+    void anExpansionPastTheQuotaIsFinal() {
+        Volume volume = csi.create(claim("bounded", MIB));
+        assertFails(Code.OUT_OF_RANGE, "quota", () -> csi.expand(volume, 2L << 40));
+    }
+
+    @Test
+    void aDecimalRequestRestoresItsOwnSnapshot() {
+        long request = 1_000_000_000;
+        Volume volume = csi.create(claim("decimal", request));
+        Snapshot snapshot = csi.snapshot(volume, "decimal");
+        assertThat(snapshot.getSizeBytes()).isEqualTo(request);
+        Volume restored =
+                csi.create(claim("decimal2", request).setVolumeContentSource(source(snapshot)));
+        assertThat(restored.getCapacityBytes()).isEqualTo(volume.getCapacityBytes());
     }
 
     @Test
@@ -420,16 +434,6 @@ final class CsiControllerIT {
             }
             return results;
         }
-    }
-
-    /** A read through the node's API first makes sure that it knows of the mapping. */
-    private static NvmeController connect(Map<String, String> context, int node) throws Exception {
-        SecureCluster cluster = driver.cluster();
-        cluster.api(node, cluster.adminToken()).get("/mappings");
-        return new NvmeController(
-                new InetSocketAddress(cluster.address(node), 4420),
-                context.get("target"),
-                context.get("initiator"));
     }
 
     private static int namespace(Volume volume) throws Exception {

@@ -5,7 +5,9 @@ import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.JsonApi;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.SecureCluster;
+import io.ashlar.systemtests.nvme.NvmeController;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,6 +97,15 @@ final class Driver implements AutoCloseable {
 
     JsonNode show(Volume volume) throws IOException, InterruptedException {
         return admin.get("/volumes/id:" + volume.getVolumeId());
+    }
+
+    /** A read through the node's API first makes sure that it knows of the mapping. */
+    NvmeController connect(Map<String, String> context, int node) throws Exception {
+        cluster.api(node, cluster.adminToken()).get("/mappings");
+        return new NvmeController(
+                new InetSocketAddress(cluster.address(node), 4420),
+                context.get("target"),
+                context.get("initiator"));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.ashlar.csi.model.SnapshotId;
 import io.ashlar.csi.rpc.CsiException;
 import io.grpc.Status.Code;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -173,6 +174,11 @@ public final class Cluster {
         return List.of(api.get("/v1/snapshots?name=" + name).as(Schemas.Snapshot[].class));
     }
 
+    public List<Schemas.Snapshot> snapshotsLabeled(String key, String value) {
+        return List.of(
+                api.get("/v1/snapshots?label=" + key + "%3D" + value).as(Schemas.Snapshot[].class));
+    }
+
     /**
      * @param volume null for all volumes
      */
@@ -183,9 +189,24 @@ public final class Cluster {
                 Schemas.Snapshot[].class);
     }
 
-    public Schemas.Snapshot createSnapshot(UUID volume, String name) {
-        var body = Map.of("volumes", List.of("id:" + volume), "name", name, "existOk", true);
-        return api.request("POST", "/v1/snapshots", body).as(Schemas.Snapshot[].class)[0];
+    /** Takes them at one point in time. */
+    public List<Schemas.Snapshot> createSnapshots(
+            Collection<UUID> volumes, String name, Map<String, String> labels) {
+        List<String> references = volumes.stream().map(volume -> "id:" + volume).toList();
+        var body = Map.of("volumes", references, "name", name, "labels", labels, "existOk", true);
+        return List.of(api.request("POST", "/v1/snapshots", body).as(Schemas.Snapshot[].class));
+    }
+
+    /**
+     * A page of the extents in which a snapshot may differ from another.
+     *
+     * @param base null for the allocated extents
+     */
+    public Schemas.Extents extents(
+            SnapshotId id, @Nullable SnapshotId base, long offset, int limit) {
+        String from = base == null ? "" : "&from=id:" + base;
+        return api.get(path(id) + "/extents?offset=" + offset + "&limit=" + limit + from)
+                .as(Schemas.Extents.class);
     }
 
     /** Its clones keep their data. */

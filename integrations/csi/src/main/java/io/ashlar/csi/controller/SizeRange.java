@@ -7,6 +7,8 @@ import io.grpc.Status.Code;
 
 /** A request's capacity range, in bytes. */
 record SizeRange(long required, long limit) {
+    private static final long MEGABYTE = 1_000_000;
+    private static final long MEBIBYTE = 1 << 20;
     private static final long DEFAULT_BYTES = 1L << 30;
     private static final long VOLUME_BYTES_MAX = 1L << 50;
 
@@ -16,6 +18,20 @@ record SizeRange(long required, long limit) {
             throw CsiException.invalid("the capacity range is negative or empty");
         }
         return new SizeRange(range.getRequiredBytes(), Math.min(limit, VOLUME_BYTES_MAX));
+    }
+
+    /**
+     * The size to report for a snapshot, which Kubernetes requires of a claim that restores it. It
+     * is not above the request that was rounded up to the volume's size, such as {@code 1G}. A
+     * restored volume has the whole size anyway.
+     */
+    static long requestFor(long bytes) {
+        long smallest = bytes - Sizes.BLOCK_BYTES + 1;
+        long decimal = bytes - bytes % MEGABYTE;
+        if (decimal >= smallest) {
+            return decimal;
+        }
+        return bytes % MEBIBYTE == 0 ? bytes : smallest;
     }
 
     boolean contains(long bytes) {

@@ -19,6 +19,7 @@ import io.ashlar.csi.v1.Snapshot;
 import io.grpc.Status.Code;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
@@ -45,7 +46,10 @@ final class Snapshots {
                     named.getFirst().volume());
         }
         return CreateSnapshotResponse.newBuilder()
-                .setSnapshot(describe(cluster.createSnapshot(volume, name)))
+                .setSnapshot(
+                        describe(
+                                cluster.createSnapshots(List.of(volume), name, Map.of())
+                                        .getFirst()))
                 .build();
     }
 
@@ -83,13 +87,17 @@ final class Snapshots {
         return new Page<>(isOfVolume ? List.of(cluster.snapshot(id)) : List.of(), "");
     }
 
-    private static Snapshot describe(Schemas.Snapshot snapshot) {
+    static Snapshot describe(Schemas.Snapshot snapshot) {
         UUID volume = Objects.requireNonNull(snapshot.volumeIdentity());
         Instant created = Instant.parse(snapshot.created());
         return Snapshot.newBuilder()
                 .setSnapshotId(new SnapshotId(volume, snapshot.id()).toString())
                 .setSourceVolumeId(volume.toString())
-                .setSizeBytes(snapshot.bytes())
+                .setGroupSnapshotId(
+                        snapshot.labels() == null
+                                ? ""
+                                : snapshot.labels().getOrDefault(GroupControllerService.LABEL, ""))
+                .setSizeBytes(SizeRange.requestFor(snapshot.bytes()))
                 .setCreationTime(
                         Timestamp.newBuilder()
                                 .setSeconds(created.getEpochSecond())

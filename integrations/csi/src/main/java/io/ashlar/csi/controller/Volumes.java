@@ -19,6 +19,7 @@ import io.ashlar.csi.v1.ListVolumesResponse;
 import io.ashlar.csi.v1.ValidateVolumeCapabilitiesRequest;
 import io.ashlar.csi.v1.ValidateVolumeCapabilitiesResponse;
 import io.ashlar.csi.v1.Volume;
+import io.grpc.Status.Code;
 import java.util.List;
 
 /** The calls that read, change and delete existing volumes. */
@@ -48,13 +49,26 @@ final class Volumes {
         Schemas.Volume volume = cluster.volume(Ids.volume(request.getVolumeId()));
         long bytes = range.choose(volume.bytes());
         if (bytes > volume.bytes()) {
-            cluster.grow(volume.identity(), bytes);
+            grow(volume, bytes);
         }
         // A block volume needs the node too, which rescans its paths.
         return ControllerExpandVolumeResponse.newBuilder()
                 .setCapacityBytes(bytes)
                 .setNodeExpansionRequired(true)
                 .build();
+    }
+
+    /**
+     * The resizer retries RESOURCE_EXHAUSTED without end, and reports OUT_OF_RANGE on the claim.
+     */
+    private void grow(Schemas.Volume volume, long bytes) {
+        try {
+            cluster.grow(volume.identity(), bytes);
+        } catch (CsiException e) {
+            throw e.code() == Code.RESOURCE_EXHAUSTED
+                    ? new CsiException(Code.OUT_OF_RANGE, "%s", CsiException.describe(e))
+                    : e;
+        }
     }
 
     ControllerModifyVolumeResponse modify(ControllerModifyVolumeRequest request) {

@@ -27,12 +27,14 @@ import io.ashlar.csi.v1.NodeUnpublishVolumeRequest;
 import io.ashlar.csi.v1.NodeUnpublishVolumeResponse;
 import io.ashlar.csi.v1.NodeUnstageVolumeRequest;
 import io.ashlar.csi.v1.NodeUnstageVolumeResponse;
+import io.ashlar.csi.v1.Topology;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Map;
 
 /** Validates and routes the kubelet's calls. Changes of one volume run one at a time. */
 public final class NodeService extends NodeGrpc.NodeImplBase {
@@ -46,13 +48,21 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     private final Staging staging;
     private final Publishing publishing;
 
-    public NodeService(NodeId node, int volumesMax, Path stateDirectory, PortalFilter portals)
+    public NodeService(
+            NodeId node,
+            int volumesMax,
+            Map<String, String> topology,
+            Path stateDirectory,
+            PortalFilter portals)
             throws IOException {
-        info =
+        var response =
                 NodeGetInfoResponse.newBuilder()
                         .setNodeId(node.toString())
-                        .setMaxVolumesPerNode(volumesMax)
-                        .build();
+                        .setMaxVolumesPerNode(volumesMax);
+        if (!topology.isEmpty()) {
+            response.setAccessibleTopology(Topology.newBuilder().putAllSegments(topology));
+        }
+        info = response.build();
         state = new StateDirectory(stateDirectory);
         initiators = new Initiators(portals);
         staging = new Staging(state, initiators);

@@ -3,21 +3,31 @@ package io.ashlar.csi.rpc;
 import io.ashlar.common.PrintableText;
 import io.grpc.Context;
 import io.grpc.Status.Code;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the handler of a unary call, and sends its result or failure. */
+/** Runs the handler of a call, and sends its result or failure. */
 public final class Calls {
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
 
     /** The status travels in a header, and clients limit their size. */
     private static final int MESSAGE_CHARACTERS_MAX = 2000;
 
+    private static final Duration READY_POLL = Duration.ofMillis(10);
+
     /** Work that may block. */
     public interface Handler<T> {
         T run() throws IOException;
+    }
+
+    private interface Responder {
+        void respond() throws IOException;
     }
 
     private Calls() {}
@@ -38,8 +48,36 @@ public final class Calls {
      * @param call the method and its subject, for the log
      */
     public static <T> void query(String call, StreamObserver<T> observer, Handler<T> handler) {
+        run(call, observer, () -> reply(observer, handler.run()));
+    }
+
+    /**
+     * Runs a call with several responses.
+     *
+     * @param handler gets a function that sends one, and that blocks while the caller does not read
+     */
+    public static <T> void stream(
+            String call, StreamObserver<T> observer, Consumer<Consumer<T>> handler) {
+        var flow = (ServerCallStreamObserver<T>) observer;
+        flow.setOnCancelHandler(() -> {}); // otherwise sending to a cancelled call throws
+        run(
+                call,
+                observer,
+                () -> {
+                    handler.accept(response -> {
+                        while (!flow.isReady()) {
+                            checkNotCancelled();
+                            LockSupport.parkNanos(READY_POLL.toNanos());
+                        }
+                        flow.onNext(response);
+                    });
+                    observer.onCompleted();
+                });
+    }
+
+    private static void run(String call, StreamObserver<?> observer, Responder responder) {
         try {
-            reply(observer, handler.run());
+            responder.respond();
         } catch (CsiException e) {
             fail(call, observer, e.code(), e);
         } catch (IOException e) {

@@ -9,6 +9,7 @@ import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.grpc.Status.Code;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -67,6 +68,24 @@ final class RequestValidationTest {
                         .setMount(VolumeCapability.MountVolume.newBuilder().setFsType(type))
                         .setAccessMode(VolumeCapability.AccessMode.newBuilder().setMode(mode));
         assertThatThrownBy(() -> Access.of(capability.build())).hasMessageContaining(remedy);
+    }
+
+    /**
+     * Kubernetes refuses to restore a snapshot to a claim that is smaller than its reported size.
+     */
+    @Test
+    void aSnapshotsSizeIsNotAboveTheRequestOfItsVolume() {
+        for (long unit : new long[] {1000, 1 << 10, 1_000_000, 1 << 20, 1_000_000_000, 1 << 30}) {
+            for (long request = unit; request < 1000 * unit; request += unit) {
+                long bytes = range(request, 0).choose(1);
+                long reported = SizeRange.requestFor(bytes);
+                assertThat(range(reported, 0).choose(1)).isEqualTo(bytes);
+                if (unit >= 1_000_000) {
+                    assertThat(reported).isLessThanOrEqualTo(request);
+                }
+            }
+        }
+        assertThat(SizeRange.requestFor(1L << 30)).isEqualTo(1L << 30);
     }
 
     private static SizeRange range(long required, long limit) {
