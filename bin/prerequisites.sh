@@ -88,7 +88,7 @@ install_packages() {
 # Whether a suite has yet to install its programs from conda-forge.
 needs_micromamba() {
     [[ " ${SUITES[*]} " = *" backup "* && ! -x target/seaweedfs/bin/weed ]] \
-        || [[ " ${SUITES[*]} " = *" kubernetes "* && ! -x system-tests/target/kubernetes/programs/bin/kubelet ]]
+        || [[ " ${SUITES[*]} " = *" kubernetes "* && ! -x system-tests/target/kubernetes/programs/bin/helm ]]
 }
 
 # Installs what is missing if it can, and sets UNMET_TAGS. With CI=true an unmet need ends the run.

@@ -68,13 +68,43 @@ final class ControlPlane implements AutoCloseable {
                 });
     }
 
-    void addSnapshotClassCrd() throws IOException, InterruptedException {
-        String file = SOURCES.resolve("snapshot-class-crd.yaml").toString();
-        kubectl().run("create -f", file);
+    /**
+     * @param name of a file in {@link #SOURCES}
+     * @param resources that it defines, separated by commas
+     */
+    void addCrds(String name, String resources) throws IOException, InterruptedException {
+        kubectl().run("create -f", SOURCES.resolve(name).toString());
         Waiting.until(
-                "the CRD is served",
+                "the CRDs are served",
                 START_TIMEOUT,
-                () -> kubectl().attempt("get volumesnapshotclasses").exitCode() == 0);
+                () -> kubectl().attempt("get " + resources).exitCode() == 0);
+    }
+
+    void addSnapshotClassCrd() throws IOException, InterruptedException {
+        addCrds("snapshot-class-crd.yaml", "volumesnapshotclasses");
+    }
+
+    /** Runs shell commands as an administrator would, with helm and kubectl for this cluster. */
+    Program.Result shell(Path workingDirectory, String commands)
+            throws IOException, InterruptedException {
+        Map<String, String> environment =
+                Map.of(
+                        "PATH",
+                        searchPath(),
+                        "KUBECONFIG",
+                        kubeconfig().toString(),
+                        "HOME",
+                        directory.toString(),
+                        "NO_PROXY",
+                        "*");
+        return Program.run(
+                START_TIMEOUT,
+                environment,
+                List.of("bash", "-ec", "cd \"$0\"\n" + commands, workingDirectory.toString()));
+    }
+
+    static String searchPath() {
+        return PROGRAMS + ":" + System.getenv("PATH");
     }
 
     @Override

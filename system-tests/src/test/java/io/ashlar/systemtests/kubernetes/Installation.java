@@ -48,7 +48,7 @@ final class Installation implements AutoCloseable {
         storage.run("ashlar volume delete demo --now --yes");
         controlPlane.awaitReady();
         controlPlane.addSnapshotClassCrd();
-        apply(image.resolveSibling("kubernetes"));
+        install(image.resolveSibling(""));
         controller = new ControllerContainer(kubectl());
         sidecars =
                 new Sidecars(
@@ -75,19 +75,18 @@ final class Installation implements AutoCloseable {
                 .orElseThrow(() -> new AssertionError(result));
     }
 
-    private void apply(Path manifests) throws IOException, InterruptedException {
+    private void install(Path packages) throws IOException, InterruptedException {
         storage.run(Manual.find("(ashlar project create .*)").getFirst());
         String create = Manual.find("(ashlar token create .*) [|] head -n 1 > token").getFirst();
         String token = storage.run(create).lines().findFirst().orElseThrow();
-        Files.writeString(manifests.resolve("token"), token + "\n");
-        Files.copy(storage.caFile(), manifests.resolve("ca.crt"));
-        String settings = Manual.find("echo (.*) > ashlar.env").getFirst();
+        Files.writeString(packages.resolve("token"), token + "\n");
+        Files.copy(storage.caFile(), packages.resolve("ca.crt"));
+        String commands = Manual.helmInstallation();
         for (int id = 1; id <= DevCluster.NODES; id++) {
-            settings = settings.replace("192.0.2." + id, storage.address(id));
+            commands = commands.replace("192.0.2." + id, storage.address(id));
         }
-        assertThat(settings).doesNotContain("192.0.2.");
-        Files.writeString(manifests.resolve("ashlar.env"), settings + "\n");
-        kubectl().run("apply -k", manifests.toString());
+        assertThat(commands).doesNotContain("192.0.2.");
+        controlPlane.shell(packages, commands).orThrow();
     }
 
     boolean isPluginRegistered() throws IOException, InterruptedException {

@@ -54,6 +54,9 @@ class KubeletIT {
                             new Workload(kubectl, installation.node(), "nvme", "ashlar"),
                             new Workload(kubectl, installation.node(), "iscsi", "ashlar-iscsi"));
 
+            assertThat(kubectl.get("node/guest").at("/metadata/labels").has("csi.ashlar.io/node"))
+                    .as("the topology label, which capacity tracking needs")
+                    .isTrue();
             startWriters();
             checkMounts();
             applyLimits();

@@ -17,13 +17,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
-/** A real API server validates and admits the manifests. It has no nodes, so no pod runs. */
+/**
+ * A real API server validates and admits the Helm chart, and the kustomize directory that is
+ * rendered from it. It has no nodes, so no pod runs.
+ */
 @Tag("kubernetes")
 @Tag("needs.root")
 @Tag("needs.micromamba")
 class ManifestsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private static final String CLUSTER_KINDS =
+            "csidrivers,storageclasses,clusterroles,clusterrolebindings";
 
     @TempDir static Path directory;
     private static GuestWithFiles network;
@@ -37,13 +44,14 @@ class ManifestsIT {
         controlPlane = new ControlPlane(network.nodes(), directory.resolve("control-plane"));
         controlPlane.awaitReady();
         kubectl = controlPlane.kubectl();
-        manifests = Files.createDirectory(directory.resolve("manifests"));
-        Path shipped = ControlPlane.HOME.resolve("integrations/kubernetes/manifests");
-        try (var files = Files.newDirectoryStream(shipped, "*.yaml")) {
-            for (Path file : files) {
-                Files.copy(file, manifests.resolve(file.getFileName()));
-            }
-        }
+        controlPlane
+                .shell(
+                        directory,
+                        "'"
+                                + ControlPlane.HOME
+                                + "/integrations/kubernetes/package-chart' . 1.0.0+1")
+                .orThrow();
+        manifests = directory.resolve("kubernetes");
     }
 
     @AfterAll
@@ -108,6 +116,7 @@ class ManifestsIT {
     @CsvSource({
         "update leases -n ashlar-csi, yes",
         "update leases -n kube-system, no",
+        "create csistoragecapacities -n ashlar-csi, yes",
         "get secrets -n ashlar-csi, no",
         "create pods, no",
         "patch nodes, no"
@@ -133,10 +142,99 @@ class ManifestsIT {
     @Order(6)
     void oneCommandRemovesTheDriver() throws Exception {
         kubectl.run("delete -k", manifests.toString());
+        assertThat(kubectl.run("get -o name namespaces," + CLUSTER_KINDS)).doesNotContain("ashlar");
+    }
 
+    /** Protects an operator who skips a step or mistypes a value. */
+    @ParameterizedTest
+    @Order(7)
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--set-file ca=ca.crt,token=token | api is missing",
+                "--set api={a} --set-file token=token | --set-file ca=",
+                "--set api={a} --set-file ca=ca.crt,token=ca.crt | --set-file token=",
+                "--set api={a},existingSecret=s,node.maxVolume=1 | maxVolume",
+                "--set api={a},existingSecret=s,snapshotMetadata.enabled=true | CRD"
+            })
+    void helmRefusesWrongValues(String values, String message) throws Exception {
+        Files.writeString(directory.resolve("ca.crt"), "-----BEGIN CERTIFICATE-----\n");
+        Files.writeString(directory.resolve("token"), "ashlar_unused\n");
+        Program.Result result =
+                controlPlane.shell(directory, "helm install ashlar-csi *.tgz " + values);
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(result.errors()).contains(message);
+        assertThat(kubectl.list("csidrivers")).isEmpty();
+    }
+
+    /** Protects running pods: no workload of the driver is deleted on the way. */
+    @Test
+    @Order(8)
+    void helmTakesOverFromKustomize() throws Exception {
+        apply().orThrow();
+        String query =
+                "get -n ashlar-csi -o jsonpath={..metadata.uid} deployments,daemonsets,storageclasses";
+        String before = kubectl.run(query);
+        String flags = Manual.find("add `(--take-ownership.*?)`").getFirst();
+        String install = Manual.helmInstallation();
+        shell(install.substring(install.indexOf("helm ")) + " " + flags);
+        assertThat(kubectl.run(query)).isEqualTo(before);
         assertThat(
-                        kubectl.run(
-                                "get -o name namespaces,csidrivers,storageclasses,clusterroles,clusterrolebindings"))
-                .doesNotContain("ashlar");
+                        kubectl.controllerPod()
+                                .at("/containers/0/env/0/valueFrom/configMapKeyRef/name")
+                                .asString())
+                .isEqualTo("ashlar-csi");
+        assertThat(kubectl.controllerPod().path("containers"))
+                .allMatch(each ->
+                        each.has("livenessProbe") && each.at("/resources/requests").has("memory"));
+        assertThat(kubectl.controllerPod().toString()).doesNotContain("CSIVolumeGroupSnapshot");
+    }
+
+    @Test
+    @Order(9)
+    void anUpgradeAddsWhatTheClusterNowSupports() throws Exception {
+        controlPlane.addCrds(
+                "optional-crds.yaml",
+                "volumegroupsnapshotclasses,volumegroupsnapshotcontents,snapshotmetadataservices");
+        Files.writeString(
+                directory.resolve("values.yaml"),
+                Manual.find("(?s)```yaml\n(node:.*?)```").getFirst());
+        shell("helm lint --strict *.tgz --set api={a},existingSecret=s");
+        String upgrade =
+                "helm upgrade -n ashlar-csi ashlar-csi *.tgz --reset-then-reuse-values -f values.yaml";
+        shell(upgrade);
+
+        assertThat(kubectl.controllerPod().toString())
+                .contains("CSIVolumeGroupSnapshot=true", "csi-snapshot-metadata");
+        assertThat(kubectl.list("volumegroupsnapshotclasses")).hasSize(1);
+        assertThat(kubectl.get("-n ashlar-csi daemonset/ashlar-csi-node").path("spec").toString())
+                .doesNotContain("\"/var/lib/kubelet");
+        assertThat(kubectl.run("get -o name storageclasses"))
+                .contains("/database")
+                .doesNotContain("ashlar-iscsi-xfs");
+        assertThat(kubectl.get("storageclass/database").at("/parameters/iops").asString())
+                .isEqualTo("1000000");
+        JsonNode service = kubectl.get("snapshotmetadataservice/csi.ashlar.io").path("spec");
+        shell(upgrade);
+        assertThat(kubectl.get("snapshotmetadataservice/csi.ashlar.io").path("spec"))
+                .isEqualTo(service);
+        Files.write(directory.resolve("service-ca.crt"), service.path("caCert").binaryValue());
+        shell(
+                """
+                kubectl -n ashlar-csi get secret ashlar-csi-snapshot-metadata -o 'jsonpath={.data.tls\\.crt}' |
+                    base64 -d | openssl verify -CAfile service-ca.crt -verify_hostname %s
+                """
+                        .formatted(service.path("address").asString().split(":")[0]));
+    }
+
+    @Test
+    @Order(10)
+    void helmRemovesTheDriver() throws Exception {
+        shell(Manual.find("`(helm uninstall .*?)`").getFirst());
+        assertThat(kubectl.run("get -o name " + CLUSTER_KINDS)).doesNotContain("ashlar");
+    }
+
+    private static void shell(String commands) throws Exception {
+        controlPlane.shell(directory, commands).orThrow();
     }
 }

@@ -11,6 +11,17 @@ import java.util.regex.Pattern;
 final class Manual {
     private Manual() {}
 
+    /**
+     * Its commands that install the chart, for the directory of the packages and without a
+     * registry.
+     */
+    static String helmInstallation() throws IOException {
+        return find("(?s)\n +(kubectl create namespace .*?)\n +kubectl -n ashlar-csi get pods")
+                .getFirst()
+                .replace("target/package/ashlar-csi-TAG.tgz", "ashlar-csi-*.tgz")
+                .replace("registry.example.org/", "localhost/");
+    }
+
     /** The first group of each match; there must be one. */
     static List<String> find(String regex) throws IOException {
         String text = Files.readString(ControlPlane.HOME.resolve("docs/kubernetes.md"));

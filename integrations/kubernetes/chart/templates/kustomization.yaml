@@ -1,3 +1,4 @@
+{{- if .Values.kustomize }}
 # Ashlar's CSI driver. Add three files to this directory, as docs/kubernetes.md describes:
 #
 #   ashlar.env   ASHLAR_API=ADDRESS,ADDRESS,ADDRESS
@@ -16,31 +17,22 @@ resources:
   - attributes-class.yaml  # needs Kubernetes 1.34
 
 images:
-  - name: ashlar-csi
-    newName: localhost/ashlar-csi
-    newTag: VERSION
-  - name: csi-provisioner
-    newName: registry.k8s.io/sig-storage/csi-provisioner
-    newTag: v6.3.0
-  - name: csi-attacher
-    newName: registry.k8s.io/sig-storage/csi-attacher
-    newTag: v4.12.0
-  - name: csi-resizer
-    newName: registry.k8s.io/sig-storage/csi-resizer
-    newTag: v2.2.0
-  - name: csi-snapshotter
-    newName: registry.k8s.io/sig-storage/csi-snapshotter
-    newTag: v8.6.0
+  {{- range $name, $image := .Values.images }}
+  - name: {{ $name }}
+    newName: {{ $image.repository }}
+    newTag: {{ $image.tag | default $.Chart.AppVersion | quote }}
+  {{- end }}
 
 configMapGenerator:
   - name: ashlar-csi
-    namespace: ashlar-csi
+    namespace: {{ .Release.Namespace }}
     envs: [ashlar.env]
 
 secretGenerator:
   - name: ashlar-csi
-    namespace: ashlar-csi
+    namespace: {{ .Release.Namespace }}
     files: [ca.crt, token]
     options:
       # The controller rereads both files, and no Secret with an old token stays behind.
       disableNameSuffixHash: true
+{{- end }}

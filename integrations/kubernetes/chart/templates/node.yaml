@@ -1,10 +1,10 @@
 # The node plugin registers itself with the kubelet, and has no credentials for Kubernetes or Ashlar.
-# If the kubelet's root directory is not /var/lib/kubelet, replace that path everywhere in this file.
+{{- $kubelet := trimSuffix "/" .Values.node.kubeletDirectory }}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
   name: ashlar-csi-node
-  namespace: ashlar-csi
+  namespace: {{ .Release.Namespace }}
 spec:
   selector:
     matchLabels: &labels
@@ -22,20 +22,24 @@ spec:
       priorityClassName: system-node-critical
       hostNetwork: true  # connections outlive the pod
       hostPID: true  # for the host's modprobe, iscsiadm and multipathd
-      nodeSelector:
-        kubernetes.io/os: linux
-        kubernetes.io/arch: amd64
-      tolerations:
-        - operator: Exists
+      {{- include "ashlar.placement" (list . .Values.node) | nindent 6 }}
       containers:
         - name: driver
-          image: ashlar-csi
+          image: {{ include "ashlar.image" (list . "ashlar-csi") }}
           args:
             - node
             - --node-name=$(NODE_NAME)
-            - --endpoint=unix:///var/lib/kubelet/plugins/csi.ashlar.io/csi.sock
-            - --state-dir=/var/lib/kubelet/plugins/csi.ashlar.io/volumes
-            - --registration-dir=/var/lib/kubelet/plugins_registry
+            - --endpoint=unix://{{ $kubelet }}/plugins/csi.ashlar.io/csi.sock
+            - --state-dir={{ $kubelet }}/plugins/csi.ashlar.io/volumes
+            - --registration-dir={{ $kubelet }}/plugins_registry
+            - --max-volumes={{ int .Values.node.maxVolumes }}
+            - --health-address=127.0.0.1:{{ .Values.node.healthPort }}
+            {{- with .Values.node.portalNetworks }}
+            - {{ print "--portal-networks=" (join "," .) | quote }}
+            {{- end }}
+            {{- if .Values.capacityTracking }}
+            - --topology
+            {{- end }}
           env:
             - name: NODE_NAME
               valueFrom:
@@ -43,18 +47,18 @@ spec:
           # The default path would be in the host's /dev.
           terminationMessagePath: /run/termination-log
           terminationMessagePolicy: FallbackToLogsOnError
-          # No memory limit: it would also apply to e2fsck of a large volume.
-          resources:
-            requests: {cpu: 50m, memory: 192Mi}
+          resources: {{ toJson .Values.node.resources }}
+          {{- $health := dict "host" "127.0.0.1" "path" "/healthz" "port" .Values.node.healthPort }}
+          {{- include "ashlar.probes" $health | nindent 10 }}
           securityContext:
             privileged: true
           volumeMounts:
-            - {name: kubelet, mountPath: /var/lib/kubelet, mountPropagation: Bidirectional}
+            - {name: kubelet, mountPath: {{ $kubelet }}, mountPropagation: Bidirectional}
             - {name: dev, mountPath: /dev}
             - {name: sys, mountPath: /sys}
       volumes:
         - name: kubelet
-          hostPath: {path: /var/lib/kubelet, type: Directory}
+          hostPath: {path: {{ $kubelet }}, type: Directory}
         - name: dev
           hostPath: {path: /dev, type: Directory}
         - name: sys
