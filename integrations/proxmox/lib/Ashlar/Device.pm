@@ -148,7 +148,7 @@ sub resize ($self, $bytes) {
     return;
 }
 
-# Removes the map, and then its paths. Returns false, with nothing changed, if it is in use.
+# Removes the map, its paths and its WWID. Returns false, with nothing changed, if it is in use.
 sub detach ($self, $seconds = $BUSY_SECONDS) {
 
     # An event can make multipathd rebuild the map as long as a path is left.
@@ -160,7 +160,11 @@ sub detach ($self, $seconds = $BUSY_SECONDS) {
         Ashlar::Iscsi::remove_disk($_) for $self->_paths;
         return !$self->_map && !$self->_paths;
     };
-    return wait_until($seconds, $is_gone);
+    wait_until($seconds, $is_gone) or return;
+
+    # attach has added it to /etc/multipath/wwids.
+    try_run('multipath', '-w', $self->{wwid});
+    return 1;
 }
 
 sub is_answering ($self) {

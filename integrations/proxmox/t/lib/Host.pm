@@ -9,6 +9,8 @@ use Exporter qw(import);
 use Fcntl    qw(O_RDONLY O_WRONLY SEEK_END SEEK_SET);
 use IO::Handle;
 
+use Ashlar::System qw(read_file);
+
 our @EXPORT_OK = qw(device_bytes device_paths error_of get_mark leftovers open_device put_mark);
 
 my $BLOCK_BYTES = 4096;
@@ -54,7 +56,8 @@ sub device_paths ($path) {
 }
 
 sub leftovers () {
-    return [ glob '/sys/block/sd* /sys/block/dm-* /sys/class/scsi_device/* /dev/ashlar/*/*' ];
+    my @wwids = grep { m{\A/3602a510} } split /\n/, read_file('/etc/multipath/wwids');
+    return [ @wwids, glob '/sys/block/sd* /sys/block/dm-* /sys/class/scsi_device/* /dev/ashlar/*/*' ];
 }
 
 1;
