@@ -17,6 +17,7 @@ import io.ashlar.nvme.controller.Controllers;
 import io.ashlar.nvme.controller.TargetContext;
 import io.ashlar.nvme.rdma.BufferPool;
 import io.ashlar.nvme.rdma.Handshake;
+import io.ashlar.nvme.rdma.QueueLayout;
 import io.ashlar.testsupport.ManualShard;
 import io.ashlar.volume.memory.MemoryBudget;
 import java.nio.ByteBuffer;
@@ -249,5 +250,13 @@ class RdmaTransportTest {
                 Handshake.answer(HexFormat.of().parseHex(request), readDepth, target.limits());
         assertThat(answer instanceof Handshake.Accept).isEqualTo(field == 64);
         assertThat(le(answer.encode()).getShort(2)).isEqualTo(field);
+    }
+
+    /** SPDK uses the I/O queues' capsule size for its admin commands too. */
+    @Test
+    void anAdminQueueReceivesFullCapsules() {
+        var answer =
+                Handshake.answer(HexFormat.of().parseHex("0000000020001f00"), 1, target.limits());
+        assertThat(answer).isEqualTo(new Handshake.Accept(new QueueLayout(32, 4096)));
     }
 }

@@ -19,6 +19,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -100,17 +101,37 @@ class TlsTest {
     /** The key is the example of the transport specification; libnvme computes these digests. */
     @ParameterizedTest
     @CsvSource({
-        "iSbjiStwJ/1TrTvDlt2fjFmzvsytOJelidNnA+X5lEU=",
-        "66GuqV08TsAGII39teWUfwQwizjv06Jy8jOcX3NAAzM="
+        "iSbjiStwJ/1TrTvDlt2fjFmzvsytOJelidNnA+X5lEU=, 1",
+        "66GuqV08TsAGII39teWUfwQwizjv06Jy8jOcX3NAAzM=, 2"
     })
-    void identitiesOfOldAndNewLibnvmeAreRecognized(String digest) {
+    void identitiesOfOldAndNewLibnvmeAreRecognized(String digest, int keys) {
         NvmeKey key =
                 NvmeKey.parse(
                         NvmeKey.Kind.TLS,
                         "NVMeTLSkey-1:01:VRLbtnN9AQb2WXW3c9+wEf/DRLz0QuLdbYvEhwtdWwNf9LrZ:");
         String identity = "NVMe1R01 nqn.psk-test-host nqn.psk-test-subsys " + digest;
-        assertThat(TlsPsk.candidates(identity, _ -> Optional.of(key))).hasSize(1);
+        assertThat(TlsPsk.candidates(identity, _ -> Optional.of(key))).hasSize(keys);
         assertThat(TlsPsk.candidates(identity, _ -> Optional.of(KEY))).isEmpty();
+    }
+
+    /** libnvme 1.8, which Ubuntu 24.04 has, derives these from the key 00 01 02 and so on. */
+    @ParameterizedTest
+    @CsvSource({
+        "1, k5ZgPGfbs1m2X/F9OZwA/Jk7c1i0nWi1KGufVbC7Myg=, 79a95f59abeac9a263b6e5b652db8fa2c65cfe485f1fac5e4233c442bb758383",
+        "2, EgNLcMQILrXuk0FKwWRZ1TxGLnbi0vUTIS5iNdWRY6tTdUl685fhhfIKtdCqr0On, 57db92664416bd6dd836eca787030fbe8202264007bb327655ce1bd2abab9f34efe06b281e5e8838d5cd6118f813e4bc"
+    })
+    void theKeysOfLibnvme18AreCandidates(int hash, String digest, String expected) {
+        byte[] bytes = new byte[expected.length() / 2];
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = (byte) i;
+        }
+        var key = new NvmeKey(NvmeKey.Kind.TLS, hash, Secret.of(bytes));
+        String identity =
+                "NVMe1R0%d nqn.2001-04.org.example:host nqn.2001-04.org.example:subsystem %s"
+                        .formatted(hash, digest);
+        assertThat(TlsPsk.candidates(identity, _ -> Optional.of(key)))
+                .extracting(each -> HexFormat.of().formatHex(each.key().reveal()))
+                .contains(expected);
     }
 
     @Test

@@ -37,7 +37,7 @@ public record TlsPsk(
 
     /**
      * The keys that a client with this identity may have; none if it is unknown. Hosts derive them
-     * in two ways, and only some identities show which.
+     * in three ways, and only some identities show which.
      *
      * @param keys gives the configured key of a host NQN
      */
@@ -67,8 +67,12 @@ public record TlsPsk(
                 retained = derive(hash, retained, "HostNQN", host, encoding);
             }
             if (digest == null || digest.equals(digest(hash, retained, host, subsystem))) {
-                byte[] key = derive(hash, retained, "nvme-tls-psk", context, encoding);
-                all.add(new TlsPsk(identity, host, subsystem, configured, Secret.of(key)));
+                // libnvme 1.7 to 1.9 takes the whole identity as the context of version 1 too.
+                boolean hasVariant = encoding == Encoding.LIBNVME && digest != null;
+                for (String each : hasVariant ? List.of(context, identity) : List.of(context)) {
+                    byte[] key = derive(hash, retained, "nvme-tls-psk", each, encoding);
+                    all.add(new TlsPsk(identity, host, subsystem, configured, Secret.of(key)));
+                }
             }
         }
         return all;

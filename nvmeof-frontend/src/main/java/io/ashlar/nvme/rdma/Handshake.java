@@ -1,6 +1,5 @@
 package io.ashlar.nvme.rdma;
 
-import io.ashlar.nvme.command.ConnectRequest;
 import io.ashlar.nvme.controller.ControllerLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -50,7 +49,7 @@ public sealed interface Handshake {
         }
         ByteBuf in = Unpooled.wrappedBuffer(request);
         int format = in.readUnsignedShortLE();
-        int queueId = in.readUnsignedShortLE();
+        in.skipBytes(Short.BYTES);
         int hostReceives = in.readUnsignedShortLE();
         int entries = in.readUnsignedShortLE() + 1;
         if (format != 0) {
@@ -67,11 +66,8 @@ public sealed interface Handshake {
         if (readDepth == 0) {
             return new Reject(Reject.INVALID_READ_DEPTH, "the host accepts no RDMA READ");
         }
-        // An admin queue has no in-capsule data by the specification; a Connect's is tolerated.
-        return new Accept(
-                new QueueLayout(
-                        entries,
-                        queueId == 0 ? ConnectRequest.DATA_BYTES : limits.capsuleBytesMax()));
+        // An admin queue has no in-capsule data by the specification, but SPDK sends some.
+        return new Accept(new QueueLayout(entries, limits.capsuleBytesMax()));
     }
 
     /** Format 0, and one field. */

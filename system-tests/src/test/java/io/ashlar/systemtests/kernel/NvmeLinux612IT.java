@@ -278,7 +278,40 @@ final class NvmeLinux612IT {
         assertRefused("-S %s -C %s".formatted(wrong, controllerKey));
         assertRefused("-S %s -C %s".formatted(key, wrong));
         assertAdmitted("-S %s -C %s".formatted(key, controllerKey), "mutual");
+
+        host.run(connect(2, "-S %s -C %s".formatted(key, controllerKey)));
+        host.startLoad(device);
+        host.awaitRounds(1);
+        host.run("dmesg -c");
+        String newKey = dhchapKey(2);
+        rotate(newKey, controllerKey, "dhchap_secret", newKey);
+        String newControllerKey = dhchapKey(1);
+        rotate(newKey, newControllerKey, "dhchap_ctrl_secret", newControllerKey);
+        host.finishLoad();
+        assertThat(host.run("dmesg"))
+                .contains("authenticated")
+                .doesNotContain("error recovery", "failed");
+        host.run("for each in /sys/class/nvme/nvme*; do nvme reset /dev/${each##*/}; done");
+        assertThat(host.run("cat /sys/class/nvme/nvme*/state").lines())
+                .containsExactly("live", "live");
         host.disconnect(subsystem);
+    }
+
+    /** One step of the manual's procedure. */
+    private static void rotate(String key, String controllerKey, String attribute, String changed)
+            throws Exception {
+        cluster.ashlar(
+                        1,
+                        "host",
+                        "dhchap",
+                        NQN,
+                        "--key-file=" + lab.secretFile("dhchap", key),
+                        "--controller-key-file=" + lab.secretFile("ctrl", controllerKey))
+                .orThrow();
+        host.run(
+                "for each in /sys/class/nvme/nvme*; do printf %%s %s > $each/%s; done"
+                        .formatted(changed, attribute));
+        host.awaitRounds(2);
     }
 
     /** Without the keys of an earlier test. */

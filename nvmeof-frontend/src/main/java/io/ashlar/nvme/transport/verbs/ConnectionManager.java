@@ -81,20 +81,34 @@ final class ConnectionManager {
 
     /** Returns the listening id. */
     long listen(InetSocketAddress address, NativeObjects owner) throws IOException {
-        verbs.check("rdma_create_id", channel, result.address(), 0, RDMA_PS_TCP);
-        long id = owner.own(result.get(JAVA_LONG, 0), "rdma_destroy_id");
         try {
-            verbs.check("rdma_bind_addr", id, encode(address, owner.allocate(SOCKADDR_BYTES)));
+            long id = bind(address, owner);
             if (context(id) == 0) {
                 throw new IOException("the address belongs to no single RDMA device");
             }
             verbs.check("rdma_listen", id, BACKLOG);
+            return id;
         } catch (IOException e) {
             throw new IOException(
                     e.getMessage()
                             + "; use a free port, and the address of an interface that 'rdma link' lists",
                     e);
         }
+    }
+
+    /** The {@code ibv_context} of the device that has a local address now; 0 if none has. */
+    long contextOf(InetAddress address) {
+        try (NativeObjects trial = new NativeObjects(verbs)) {
+            return context(bind(new InetSocketAddress(address, 0), trial));
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    private long bind(InetSocketAddress address, NativeObjects owner) throws IOException {
+        verbs.check("rdma_create_id", channel, result.address(), 0, RDMA_PS_TCP);
+        long id = owner.own(result.get(JAVA_LONG, 0), "rdma_destroy_id");
+        verbs.check("rdma_bind_addr", id, encode(address, owner.allocate(SOCKADDR_BYTES)));
         return id;
     }
 

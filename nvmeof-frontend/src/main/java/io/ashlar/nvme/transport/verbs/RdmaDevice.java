@@ -13,12 +13,13 @@ import java.lang.foreign.MemorySegment;
  * @param domain the {@code ibv_pd}
  * @param readDepthMax RDMA READs that one queue pair can have in flight
  */
-record RdmaDevice(Verbs verbs, long context, long domain, int readDepthMax, boolean canInvalidate) {
+record RdmaDevice(
+        Verbs verbs, long context, long domain, int readDepthMax, RemoteInvalidation invalidation) {
     // struct ibv_device_attr
     private static final int ATTRIBUTES_BYTES = 232;
+    private static final int VENDOR_ID = 96;
     private static final int DEVICE_CAP_FLAGS = 116;
     private static final int MAX_QP_INIT_RD_ATOM = 156;
-    private static final int IBV_DEVICE_MEM_MGT_EXTENSIONS = 1 << 21;
 
     private static final int CONTEXT_NUM_COMP_VECTORS = 272;
     private static final int DEVICE_TRANSPORT_TYPE = 20;
@@ -38,7 +39,9 @@ record RdmaDevice(Verbs verbs, long context, long domain, int readDepthMax, bool
                 context,
                 owner.own(verbs.create("ibv_alloc_pd", context), "ibv_dealloc_pd"),
                 attributes.get(JAVA_INT, MAX_QP_INIT_RD_ATOM),
-                (attributes.get(JAVA_INT, DEVICE_CAP_FLAGS) & IBV_DEVICE_MEM_MGT_EXTENSIONS) != 0);
+                new RemoteInvalidation(
+                        attributes.get(JAVA_INT, VENDOR_ID),
+                        attributes.get(JAVA_INT, DEVICE_CAP_FLAGS)));
     }
 
     int completionVectors() {

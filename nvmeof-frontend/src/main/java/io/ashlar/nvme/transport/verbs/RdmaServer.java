@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * The RDMA portals of a target, and their connections. A thread of its own handles the connection
  * manager's events and owns all state here; established connections run on the shared event loops.
  *
- * <p>Registered memory is limited to the size of the node's memory budget: a quarter for the
- * portals' pools, and the rest for queues.
+ * <p>Registered memory is outside the heap. The portals' pools take a quarter of the size of the
+ * node's memory budget, and the queues of connected hosts up to four times that size.
  */
 public final class RdmaServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RdmaServer.class);
@@ -76,7 +76,7 @@ public final class RdmaServer implements AutoCloseable {
         this.loops = loops;
         this.slots = slots;
         this.poolBytes = target.budget().bytesMax() / 4 / portals;
-        this.queueBytesLeft = target.budget().bytesMax() - portals * poolBytes;
+        this.queueBytesLeft = 4 * target.budget().bytesMax();
         this.objects = new NativeObjects(verbs);
         this.manager = new ConnectionManager(verbs, objects);
         this.watch = new ReadWatch(manager.descriptor(), this::onEvent);
@@ -133,6 +133,11 @@ public final class RdmaServer implements AutoCloseable {
                                 server.listen(address);
                             }
                             server.watch.start(server.thread);
+                            server.thread.scheduleWithFixedDelay(
+                                    server::followAddresses,
+                                    REOPEN_SECONDS,
+                                    REOPEN_SECONDS,
+                                    TimeUnit.SECONDS);
                             return server;
                         })
                         .awaitUninterruptibly()
@@ -181,10 +186,30 @@ public final class RdmaServer implements AutoCloseable {
         // failover.
         String reason = verbs.text("rdma_event_str", event.type());
         Accepted connection = connections.get(event.id());
-        Listener listener = listeners.remove(event.id());
         if (connection != null) {
             connection.pair.abort(reason);
-        } else if (listener != null) {
+        } else {
+            restartListener(event.id(), reason);
+        }
+    }
+
+    /**
+     * A bond reports its failover before the address has moved to the other device, so the listener
+     * that is opened then may be on the old one.
+     */
+    private void followAddresses() {
+        Map.copyOf(listeners)
+                .forEach((id, listener) -> {
+                    long context = manager.contextOf(listener.address.getAddress());
+                    if (context != 0 && context != listener.device.context()) {
+                        restartListener(id, "its address has moved to another device");
+                    }
+                });
+    }
+
+    private void restartListener(long id, String reason) {
+        Listener listener = listeners.remove(id);
+        if (listener != null) {
             LOG.warn(
                     "RDMA portal {} is closed until its device is usable: {}",
                     listener.address,

@@ -74,6 +74,7 @@ final class VerbsQueuePair implements QueuePair {
     // values of wr_id
     private static final long RECEIVE = 1;
     private static final long SEND = 2;
+    private static final long INVALIDATING_SEND = 3;
 
     private final RdmaDevice device;
     private final EventLoop loop;
@@ -233,6 +234,9 @@ final class VerbsQueuePair implements QueuePair {
             long at = i * COMPLETION_BYTES;
             int status = results.get(JAVA_INT, at + STATUS);
             if (status != 0) {
+                if (results.get(JAVA_LONG, at) == INVALIDATING_SEND) {
+                    device.invalidation().onFailed(status);
+                }
                 completions.onFailed("RDMA: " + device.verbs().text("ibv_wc_status_str", status));
             } else if (results.get(JAVA_LONG, at) == RECEIVE) {
                 completions.onReceived(results.get(JAVA_INT, at + BYTE_LEN));
@@ -265,7 +269,7 @@ final class VerbsQueuePair implements QueuePair {
     @Override
     public void postSendWithInvalidate(Region source, int remoteKey) {
         send(
-                device.canInvalidate() ? IBV_WR_SEND_WITH_INV : IBV_WR_SEND,
+                device.invalidation().isUsed() ? IBV_WR_SEND_WITH_INV : IBV_WR_SEND,
                 source,
                 (int) source.memory().byteSize(),
                 0,
@@ -277,7 +281,7 @@ final class VerbsQueuePair implements QueuePair {
         request.set(JAVA_INT, INVALIDATE_RKEY, opcode == IBV_WR_SEND_WITH_INV ? remoteKey : 0);
         request.set(JAVA_LONG, REMOTE_ADDR, remoteAddress);
         request.set(JAVA_INT, RKEY, remoteKey);
-        post(postSend, SEND, local, bytes);
+        post(postSend, opcode == IBV_WR_SEND_WITH_INV ? INVALIDATING_SEND : SEND, local, bytes);
     }
 
     /** Posts nothing after a failure, so that no response follows data that was not sent. */
@@ -288,7 +292,11 @@ final class VerbsQueuePair implements QueuePair {
             element.set(JAVA_LONG, 0, local.memory().address());
             element.set(JAVA_INT, SGE_LENGTH, bytes);
             element.set(JAVA_INT, SGE_LKEY, local.key());
-            check("posting a work request", Verbs.direct(verb, pair, request.address(), ignored));
+            int status = Verbs.direct(verb, pair, request.address(), ignored);
+            if (status != 0 && kind == INVALIDATING_SEND) {
+                device.invalidation().onRefused();
+            }
+            check("posting a work request", status);
         }
     }
 
