@@ -4,6 +4,13 @@
     name: "{{ ['nvme-cli'] + (['rdma-core'] if ashlar_host_uses_rdma else []) }}"
     install_recommends: false
 
+- name: Read the version of nvme-cli
+  ansible.builtin.command: nvme version
+  register: ashlar_host_nvme_version
+  check_mode: false
+  changed_when: false
+  failed_when: ashlar_host_nvme_version.rc != 0 and not ansible_check_mode
+
 - name: Load the transport's module at boot
   ansible.builtin.copy:
     content: |
@@ -11,7 +18,7 @@
     dest: /etc/modules-load.d/ashlar.conf
     mode: "0644"
 
-# Discovery connects to all portals of all nodes. With a pattern or RDMA, a unit connects to the selected ones instead.
+# Discovery connects to all portals of all nodes. Otherwise a unit connects to the selected ones.
 - name: Name each portal as a discovery controller
   ansible.builtin.blockinfile:
     path: /etc/nvme/discovery.conf

@@ -2,7 +2,10 @@
 ashlar_host_uses_rdma: "{{ ashlar_host_nvme_transport == 'rdma' }}"
 ashlar_host_portal_field: "{{ 'nvmeRdma' if ashlar_host_uses_rdma else ashlar_host_protocol }}Portals"
 # Discovery over RDMA also lists the TCP portals, and the kernel's multipathing does not prefer RDMA.
-ashlar_host_nvme_discovers: "{{ not ashlar_host_portal_pattern and not ashlar_host_uses_rdma }}"
+# nvme-cli 3 has no discovery.conf.
+ashlar_host_nvme_discovers: >-
+  {{ not ashlar_host_portal_pattern and not ashlar_host_uses_rdma
+     and ashlar_host_nvme_version.stdout is not match('nvme version ([3-9]|[1-9][0-9])[.]') }}
 ashlar_host_nvme_unit: ashlar-nvme-{{ cluster.cluster }}.service
 ashlar_host_nvme_options: --keep-alive-tmo=5 --reconnect-delay=2 --ctrl-loss-tmo=600
 ashlar_host_nvme_missing: >-
