@@ -16,6 +16,7 @@ import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
+import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimWorld;
@@ -46,7 +47,17 @@ final class QueuedWritesTest {
     @Test
     void withoutTheRuleItKeepsThem() {
         PgRules mutant = PgRules.without(PgRules.Rule.LIST_STORED);
-        assertThat(SEEDS).anyMatch(seed -> keepsDiscardedChunks(seed, mutant));
+        assertThat(SEEDS).anyMatch(seed -> replicasDiffer(seed, mutant));
+    }
+
+    /** A scrub may find the discarded chunks before the run ends. */
+    private static boolean replicasDiffer(long seed, PgRules rules) {
+        try {
+            return keepsDiscardedChunks(seed, rules);
+        } catch (Violation found) {
+            assertThat(found).hasMessageStartingWith("R4: a scrub saw intact copies that differ");
+            return true;
+        }
     }
 
     private static boolean keepsDiscardedChunks(long seed, PgRules rules) {

@@ -317,6 +317,9 @@ public final class DirectPath implements HostPath {
             if (capsule instanceof Bytes.Command && random.chance(KEYED_CHANCE)) {
                 // An RDMA READ, which a host that has abandoned the path does not answer.
                 answer(() -> toNode.send(() -> process.after(0, () -> shard.execute(deliver))));
+            } else if (capsule instanceof Bytes.Confirm) {
+                // The front end handles a confirmation on arrival, before later commands.
+                deliver.run();
             } else {
                 shard.schedule(drawWait(), deliver);
             }
