@@ -41,6 +41,11 @@ node:
   tolerations:
     - operator: Exists
 
+# Each node authenticates to Ashlar with a secret of its own.
+authentication: true
+# HOST:PORT of Kubernetes' API server, if pods with the host's network do not reach its service address.
+kubernetesApi: ""
+
 # Publish the project's free capacity as CSIStorageCapacity objects.
 capacityTracking: true
 

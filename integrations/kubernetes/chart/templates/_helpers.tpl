@@ -68,3 +68,11 @@ parameters:
   {{ quote $key }}: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
   {{- end }}
 {{- end }}
+
+{{/* The arguments for authentication, which the controller and the node plugin share. Takes the root context. */}}
+{{- define "ashlar.authentication" -}}
+- --secrets-namespace=ashlar-csi-nodes
+{{- with .Values.kubernetesApi }}
+- {{ print "--kubernetes-api=" . | quote }}
+{{- end }}
+{{- end }}

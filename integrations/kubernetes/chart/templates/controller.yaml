@@ -44,6 +44,9 @@ spec:
             - --ca-file=/etc/ashlar/ca.crt
             - --token-file=/etc/ashlar/token
             - --health-address=:9808
+            {{- if .Values.authentication }}
+            {{- include "ashlar.authentication" . | nindent 12 }}
+            {{- end }}
             {{- if .Values.capacityTracking }}
             - --topology
             {{- end }}

@@ -10,6 +10,9 @@ kind: Kustomization
 resources:
   - driver.yaml
   - rbac.yaml
+  {{- if .Values.authentication }}
+  - authentication.yaml  # its admission policy needs Kubernetes 1.30
+  {{- end }}
   - controller.yaml
   - node.yaml
   - storage-classes.yaml

@@ -1,4 +1,4 @@
-# The node plugin registers itself with the kubelet, and has no credentials for Kubernetes or Ashlar.
+# The node plugin registers itself with the kubelet, and has no token for Ashlar.
 {{- $kubelet := trimSuffix "/" .Values.node.kubeletDirectory }}
 apiVersion: apps/v1
 kind: DaemonSet
@@ -18,7 +18,12 @@ spec:
     metadata:
       labels: *labels
     spec:
+      {{- if .Values.authentication }}
+      serviceAccountName: ashlar-csi-node
+      {{- else }}
+      serviceAccountName: default
       automountServiceAccountToken: false
+      {{- end }}
       priorityClassName: system-node-critical
       hostNetwork: true  # connections outlive the pod
       hostPID: true  # for the host's modprobe, iscsiadm and multipathd
@@ -36,6 +41,9 @@ spec:
             - --health-address=127.0.0.1:{{ .Values.node.healthPort }}
             {{- with .Values.node.portalNetworks }}
             - {{ print "--portal-networks=" (join "," .) | quote }}
+            {{- end }}
+            {{- if .Values.authentication }}
+            {{- include "ashlar.authentication" . | nindent 12 }}
             {{- end }}
             {{- if .Values.capacityTracking }}
             - --topology

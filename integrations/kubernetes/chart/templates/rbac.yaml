@@ -1,4 +1,4 @@
-# The sidecars' permissions. The driver itself does not use the Kubernetes API.
+# The sidecars' permissions.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -5,12 +5,14 @@ import io.ashlar.csi.cluster.Credentials;
 import io.ashlar.csi.cluster.FailoverClient;
 import io.ashlar.csi.controller.ControllerService;
 import io.ashlar.csi.controller.GroupControllerService;
+import io.ashlar.csi.controller.HostSecrets;
 import io.ashlar.csi.controller.SnapshotMetadataService;
 import java.io.IOException;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,9 +55,12 @@ final class ControllerCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         var cluster = new Cluster(new FailoverClient(nodes, new Credentials(caFile, tokenFile)));
+        Optional<HostSecrets> secrets =
+                options.secretStore().map(store -> new HostSecrets(cluster, store));
+        secrets.ifPresent(HostSecrets::start);
         options.serve(
                         endpoint.getPath(),
-                        new ControllerService(cluster),
+                        new ControllerService(cluster, secrets),
                         new GroupControllerService(cluster),
                         new SnapshotMetadataService(cluster))
                 .awaitTermination();

@@ -3,7 +3,6 @@ package io.ashlar.csi;
 import io.ashlar.common.SoftwareVersion;
 import io.ashlar.csi.cluster.FailoverClient;
 import io.ashlar.csi.initiator.PortalFilter;
-import io.ashlar.csi.model.NodeId;
 import io.ashlar.csi.rpc.CsiException;
 import io.ashlar.csi.rpc.UnixSockets;
 import io.netty.handler.ipfilter.IpSubnetFilterRule;
@@ -39,7 +38,6 @@ public final class Main implements CommandLine.IVersionProvider {
         return new CommandLine(new Main())
                 .registerConverter(URI.class, converter(FailoverClient::parseAddress))
                 .registerConverter(InetSocketAddress.class, converter(HealthEndpoint::parseAddress))
-                .registerConverter(NodeId.class, converter(NodeId::ofName))
                 .registerConverter(IpSubnetFilterRule.class, converter(PortalFilter::parseNetwork))
                 .registerConverter(
                         UnixDomainSocketAddress.class, converter(UnixSockets::parseEndpoint))
@@ -49,7 +47,7 @@ public final class Main implements CommandLine.IVersionProvider {
                 });
     }
 
-    private static <T> CommandLine.ITypeConverter<T> converter(Function<String, T> parser) {
+    static <T> CommandLine.ITypeConverter<T> converter(Function<String, T> parser) {
         return text -> {
             try {
                 return parser.apply(text);

@@ -29,10 +29,11 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--node-name",
+            converter = NodeName.class,
             required = true,
             paramLabel = "NAME",
             description = "This node's name in Kubernetes.")
-    private NodeId node;
+    private String nodeName;
 
     @Option(
             names = "--state-dir",
@@ -73,13 +74,14 @@ final class NodeCommand implements Callable<Integer> {
         }
         var service =
                 new NodeService(
-                        node,
+                        nodeName,
+                        options.secretStore(),
                         volumesMax,
                         options.topology(),
                         stateDirectory,
                         new PortalFilter(networks));
         Server server = options.serve(endpoint.getPath(), service);
-        service.startPathMonitor();
+        service.startBackgroundWork();
         if (registrationDirectory == null) {
             server.awaitTermination();
             return 0;
@@ -90,5 +92,14 @@ final class NodeCommand implements Callable<Integer> {
                 registration);
         throw new IOException(
                 "the kubelet refused to register the driver: " + registration.awaitRefusal());
+    }
+
+    /** Accepts only a name that has a {@link NodeId}. */
+    static final class NodeName implements CommandLine.ITypeConverter<String> {
+        @Override
+        public String convert(String name) throws Exception {
+            Main.converter(NodeId::ofName).convert(name);
+            return name;
+        }
     }
 }

@@ -1,12 +1,16 @@
 package io.ashlar.csi;
 
+import io.ashlar.csi.kubernetes.KubernetesApi;
+import io.ashlar.csi.kubernetes.SecretStore;
 import io.ashlar.csi.rpc.UnixSockets;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -24,6 +28,36 @@ final class ServiceOptions {
             description =
                     "Report one topology segment for all nodes, which capacity tracking needs.")
     private boolean hasTopology;
+
+    @Option(
+            names = "--secrets-namespace",
+            paramLabel = "NAME",
+            description =
+                    "Make nodes authenticate, with secrets that they store in this Kubernetes namespace.")
+    private @Nullable String secretsNamespace;
+
+    @Option(
+            names = "--kubernetes-api",
+            paramLabel = "HOST:PORT",
+            description = "Kubernetes' API server (default: the pod's service address).")
+    private @Nullable URI kubernetesApi;
+
+    @Option(
+            names = "--service-account-dir",
+            paramLabel = "DIRECTORY",
+            description = "Has the token and the CA for Kubernetes (default: ${DEFAULT-VALUE}).")
+    private Path serviceAccount = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+
+    /** Empty if nodes do not authenticate. */
+    Optional<SecretStore> secretStore() {
+        if (secretsNamespace == null) {
+            return Optional.empty();
+        }
+        URI server =
+                kubernetesApi != null ? kubernetesApi : KubernetesApi.serverIn(System.getenv());
+        return Optional.of(
+                new SecretStore(new KubernetesApi(server, serviceAccount), secretsNamespace));
+    }
 
     Map<String, String> topology() {
         return hasTopology ? Map.of(IdentityService.DRIVER_NAME + "/node", "true") : Map.of();

@@ -4,7 +4,6 @@ import io.ashlar.csi.initiator.PortalFilter;
 import io.ashlar.csi.kubelet.GetInfoRequest;
 import io.ashlar.csi.kubelet.RegistrationGrpc;
 import io.ashlar.csi.linux.Programs;
-import io.ashlar.csi.model.NodeId;
 import io.ashlar.csi.node.NodeService;
 import io.ashlar.csi.rpc.UnixSockets;
 import io.ashlar.csi.v1.IdentityGrpc;
@@ -20,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -36,7 +36,8 @@ final class TrainCommand implements Callable<Integer> {
         Path socket = directory.resolve("csi.sock");
         var service =
                 new NodeService(
-                        NodeId.ofName("training"),
+                        "training",
+                        Optional.empty(),
                         0,
                         Map.of(),
                         directory,

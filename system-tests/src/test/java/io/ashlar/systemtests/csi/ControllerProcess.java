@@ -18,7 +18,8 @@ public final class ControllerProcess implements AutoCloseable {
     /**
      * @param directory has the files {@code ca.crt} and {@code token}, and gets the log
      */
-    public ControllerProcess(Path directory, String name, List<String> nodes) throws IOException {
+    public ControllerProcess(Path directory, String name, List<String> nodes, String... options)
+            throws IOException {
         // A socket's path has at most 107 bytes, which the build directory may exceed.
         socket = Files.createTempDirectory("csi").resolve("csi.sock");
         List<String> command =
@@ -31,6 +32,7 @@ public final class ControllerProcess implements AutoCloseable {
                         "--api=" + String.join(",", nodes),
                         "--ca-file=" + directory.resolve("ca.crt"),
                         "--token-file=" + directory.resolve("token"));
+        command.addAll(List.of(options));
         process =
                 Program.start(
                         Map.of(),

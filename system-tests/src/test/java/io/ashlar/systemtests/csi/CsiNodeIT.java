@@ -12,6 +12,7 @@ import io.ashlar.csi.v1.Volume;
 import io.ashlar.csi.v1.VolumeCapability;
 import io.ashlar.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.guest.GuestImage;
 import io.ashlar.systemtests.guest.GuestWithFiles;
 import io.grpc.Status.Code;
 import java.time.Duration;
@@ -68,7 +69,7 @@ final class CsiNodeIT {
         driver = new Driver("csi-node", guest.nodes());
         csi = driver.start();
         node = new GuestNode(guest, driver.directory());
-        node.boot();
+        node.boot(GuestImage.get());
     }
 
     @AfterAll

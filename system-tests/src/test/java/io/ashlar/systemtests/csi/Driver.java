@@ -75,10 +75,13 @@ final class Driver implements AutoCloseable {
                 .asString();
     }
 
-    Sidecars startController(String name) throws IOException {
+    Sidecars startController(String name, String... options) throws IOException {
         var controller =
                 new ControllerProcess(
-                        directory, name, Stream.of(1, 2, 3).map(cluster::address).toList());
+                        directory,
+                        name,
+                        Stream.of(1, 2, 3).map(cluster::address).toList(),
+                        options);
         started.add(controller);
         return controller.sidecars();
     }

@@ -70,7 +70,7 @@ final class GuestNode implements AutoCloseable {
         this.directory = directory;
     }
 
-    void boot() throws Exception {
+    void boot(GuestImage image) throws Exception {
         Program.run(
                         Driver.TIMEOUT,
                         "bash",
@@ -93,7 +93,8 @@ final class GuestNode implements AutoCloseable {
         Path links = Files.createTempDirectory("csi");
         Path usr = Files.createSymbolicLink(links.resolve("usr"), Path.of("/usr"));
         try {
-            guest.boot(directory.resolve("guest"), List.of(usr, Driver.HOME, Driver.JAVA_HOME));
+            guest.boot(
+                    image, directory.resolve("guest"), List.of(usr, Driver.HOME, Driver.JAVA_HOME));
         } finally {
             Files.delete(usr);
             Files.delete(links);
@@ -109,7 +110,7 @@ final class GuestNode implements AutoCloseable {
         }
     }
 
-    void start() throws Exception {
+    void start(String... options) throws Exception {
         Path tests =
                 Path.of(
                         RelayedDriver.class
@@ -128,6 +129,7 @@ final class GuestNode implements AutoCloseable {
                         "--endpoint=unix://" + RelayedDriver.SOCKET,
                         "--node-name=guest",
                         "--state-dir=/run/kubelet/state");
+        command.addAll(List.of(options));
         guest.run(START.formatted(directory, String.join("' '", command), ++starts));
         channel =
                 ManagedChannelBuilder.forAddress(address, RelayedDriver.PORT)

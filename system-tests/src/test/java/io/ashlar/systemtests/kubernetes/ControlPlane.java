@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /** etcd and Kubernetes' API server, controller manager and scheduler, in a network namespace. */
-final class ControlPlane implements AutoCloseable {
+public final class ControlPlane implements AutoCloseable {
     static final Path HOME =
             Path.of(System.getProperty("ashlar.home")).toAbsolutePath().normalize();
     static final Path SOURCES = HOME.resolve("system-tests/src/test/kubernetes");
@@ -27,9 +27,12 @@ final class ControlPlane implements AutoCloseable {
 
     private final Path directory;
     private final Process process;
+    private final String address;
 
     /** Starts it on the site's first address; {@link #awaitReady} waits for it. */
-    ControlPlane(DevCluster.Site site, Path directory) throws IOException, InterruptedException {
+    public ControlPlane(DevCluster.Site site, Path directory)
+            throws IOException, InterruptedException {
+        address = site.address(1) + ":6443";
         this.directory = Files.createDirectories(directory);
         Program.run(INSTALL_TIMEOUT, SOURCES.resolve("build").toString(), TARGET.toString())
                 .orThrow();
@@ -39,6 +42,23 @@ final class ControlPlane implements AutoCloseable {
         process =
                 Program.start(
                         Map.of(), command, directory.resolve("out"), directory.resolve("errors"));
+    }
+
+    /** The API server's. */
+    public String address() {
+        return address;
+    }
+
+    /**
+     * Writes the files that the kubelet gives to a pod of the driver.
+     *
+     * @param account the service account's name, and further options for its token
+     */
+    public void writeAccount(Path to, String account) throws IOException, InterruptedException {
+        Files.createDirectories(to);
+        Files.copy(directory.resolve("server.crt"), to.resolve("ca.crt"));
+        Files.writeString(
+                to.resolve("token"), kubectl().run("-n ashlar-csi create token " + account));
     }
 
     Path kubeconfig() {
@@ -53,7 +73,7 @@ final class ControlPlane implements AutoCloseable {
                         "--cache-dir=" + directory.resolve("cache")));
     }
 
-    void awaitReady() throws InterruptedException {
+    public void awaitReady() throws InterruptedException {
         Waiting.until(
                 "the controller manager creates the default service account",
                 START_TIMEOUT,
@@ -85,7 +105,7 @@ final class ControlPlane implements AutoCloseable {
     }
 
     /** Runs shell commands as an administrator would, with helm and kubectl for this cluster. */
-    Program.Result shell(Path workingDirectory, String commands)
+    public Program.Result shell(Path workingDirectory, String commands)
             throws IOException, InterruptedException {
         Map<String, String> environment =
                 Map.of(

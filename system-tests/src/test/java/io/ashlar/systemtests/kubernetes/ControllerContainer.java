@@ -44,12 +44,14 @@ final class ControllerContainer implements AutoCloseable {
     private final Path directory = Files.createTempDirectory("csi");
 
     private final Path root = Files.createDirectory(directory.resolve("root"));
+    private final ControlPlane controlPlane;
     private final Kubectl kubectl;
     private Process process;
     private ManagedChannel channel;
 
-    ControllerContainer(Kubectl kubectl) throws IOException {
-        this.kubectl = kubectl;
+    ControllerContainer(ControlPlane controlPlane) throws IOException {
+        this.controlPlane = controlPlane;
+        kubectl = controlPlane.kubectl();
     }
 
     /** Returns a channel to the socket that the sidecars' arguments name. */
@@ -61,6 +63,9 @@ final class ControllerContainer implements AutoCloseable {
         command.addAll(List.of("unshare", "--mount", "sh", "-ec", START, "sh"));
         unpack(image).at("/config/Entrypoint").forEach(word -> command.add(word.asString()));
         command.addAll(arguments(driver));
+        controlPlane.writeAccount(
+                root.resolve("account"), pod.path("serviceAccountName").asString());
+        command.add("--service-account-dir=/account");
         Map<String, String> environment = new HashMap<>(Map.of("ROOT", root.toString()));
         environment.put(
                 "OWNER",

@@ -49,7 +49,7 @@ final class Installation implements AutoCloseable {
         controlPlane.awaitReady();
         controlPlane.addSnapshotClassCrd();
         install(image.resolveSibling(""));
-        controller = new ControllerContainer(kubectl());
+        controller = new ControllerContainer(controlPlane);
         sidecars =
                 new Sidecars(
                         kubectl().asController(),
@@ -86,7 +86,10 @@ final class Installation implements AutoCloseable {
             commands = commands.replace("192.0.2." + id, storage.address(id));
         }
         assertThat(commands).doesNotContain("192.0.2.");
-        controlPlane.shell(packages, commands).orThrow();
+        // Without kube-proxy, the service address leads nowhere.
+        controlPlane
+                .shell(packages, commands + " --set kubernetesApi=" + controlPlane.address())
+                .orThrow();
     }
 
     boolean isPluginRegistered() throws IOException, InterruptedException {

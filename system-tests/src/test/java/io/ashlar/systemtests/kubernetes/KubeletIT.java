@@ -58,6 +58,7 @@ class KubeletIT {
                     .as("the topology label, which capacity tracking needs")
                     .isTrue();
             startWriters();
+            checkAuthentication();
             checkMounts();
             applyLimits();
             killTheNodePlugin();
@@ -84,6 +85,14 @@ class KubeletIT {
             checksums.put(writer, writer.fill(DATA_OFFSET_MIB));
         }
         awaitPaths(6, 3);
+    }
+
+    /** The guest's kernel has no DH-HMAC-CHAP, and must still get its NVMe volumes. */
+    private void checkAuthentication() throws Exception {
+        String host = ".2026-11.io.ashlar:csi:kubernetes:guest";
+        assertThat(ashlar.get("/hosts/iqn" + host).path("chap").asString()).isEqualTo("ONE_WAY");
+        assertThat(ashlar.get("/hosts/nqn" + host).path("dhchap").asString("NONE"))
+                .isEqualTo("NONE");
     }
 
     private void checkMounts() throws Exception {

@@ -221,6 +221,23 @@ public final class Cluster {
                 .as(Schemas.Host.class);
     }
 
+    public List<Schemas.Host> hosts() {
+        return List.of(api.get("/v1/hosts").as(Schemas.Host[].class));
+    }
+
+    /** Sessions that are open stay open. */
+    public void setSecret(String host, Protocol protocol, String secret) {
+        api.request("PUT", secretPath(host, protocol), Map.of("secret", secret));
+    }
+
+    public void removeSecret(String host, Protocol protocol) {
+        delete(secretPath(host, protocol));
+    }
+
+    private static String secretPath(String host, Protocol protocol) {
+        return "/v1/hosts/" + host + (protocol == Protocol.ISCSI ? "/chap" : "/dhchap");
+    }
+
     /** Returns the LUN, which is none that the host has lost recently. */
     public int map(UUID volume, String host, boolean isReadOnly, boolean isExclusive) {
         var body = Map.of("readOnly", isReadOnly, "exclusive", isExclusive, "avoidLunReuse", true);

@@ -33,7 +33,7 @@ public final class Credentials {
         client = trusting(trusted);
     }
 
-    String token() {
+    public String token() {
         String token = new String(read(tokenFile), StandardCharsets.US_ASCII).strip();
         if (!token.matches("\\p{Graph}+")) {
             throw CsiException.failedPrecondition(
@@ -43,7 +43,7 @@ public final class Credentials {
         return token;
     }
 
-    synchronized ApiClient client() {
+    public synchronized ApiClient client() {
         byte[] current = read(caFile);
         if (!Arrays.equals(current, trusted)) {
             client = trusting(current);

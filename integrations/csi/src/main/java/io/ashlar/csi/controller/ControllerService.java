@@ -36,6 +36,7 @@ import io.ashlar.csi.v1.ValidateVolumeCapabilitiesResponse;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Routes the controller's calls. Changes of one volume or snapshot run one at a time. */
@@ -46,10 +47,13 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
     private final Mappings mappings;
     private final Snapshots snapshots;
 
-    public ControllerService(Cluster cluster) {
+    /**
+     * @param secrets empty if nodes do not authenticate
+     */
+    public ControllerService(Cluster cluster, Optional<HostSecrets> secrets) {
         this.cluster = cluster;
         volumes = new Volumes(cluster);
-        mappings = new Mappings(cluster);
+        mappings = new Mappings(cluster, secrets);
         snapshots = new Snapshots(cluster);
     }
 

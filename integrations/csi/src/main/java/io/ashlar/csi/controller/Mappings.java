@@ -16,6 +16,7 @@ import io.ashlar.csi.v1.ControllerUnpublishVolumeRequest;
 import io.ashlar.csi.v1.ControllerUnpublishVolumeResponse;
 import io.grpc.Status.Code;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -24,8 +25,10 @@ import java.util.UUID;
  */
 final class Mappings {
     private final Cluster cluster;
+    private final Optional<HostSecrets> secrets;
 
-    Mappings(Cluster cluster) {
+    Mappings(Cluster cluster, Optional<HostSecrets> secrets) {
+        this.secrets = secrets;
         this.cluster = cluster;
     }
 
@@ -42,14 +45,14 @@ final class Mappings {
         Access access = Access.of(request.getVolumeCapability());
         Protocol protocol = Protocol.in(request.getVolumeContextMap());
         UUID id = Ids.volume(request.getVolumeId());
-        String initiator =
+        NodeId node =
                 NodeId.parse(nodeId)
                         .orElseThrow(() ->
                                 new CsiException(
                                         Code.NOT_FOUND,
                                         "there is no node '%s'; use the id from NodeGetInfo",
-                                        nodeId))
-                        .initiator(protocol, project);
+                                        nodeId));
+        String initiator = node.initiator(protocol, project);
 
         // Mapping comes last, so that a call that fails leaves no mapping.
         long bytes = cluster.volume(id).bytes();
@@ -57,11 +60,13 @@ final class Mappings {
         List<Portal> portals = cluster.portals(protocol);
         boolean isReadOnly = request.getReadonly() || access.isReadOnly();
         boolean isBlank = !access.isBlock() && !isReadOnly && cluster.isBlank(id);
-        if (Boolean.TRUE.equals(cluster.ensureHost(initiator).fenced())) {
+        Schemas.Host host = cluster.ensureHost(initiator);
+        if (Boolean.TRUE.equals(host.fenced())) {
             throw CsiException.failedPrecondition(
                     "%s is fenced; reboot it, then run 'ashlar host unfence %s'",
                     nodeId, initiator);
         }
+        secrets.ifPresent(each -> each.update(node, protocol, host));
         int lun = cluster.map(id, initiator, isReadOnly, access.isSingleNode());
         var attachment = new Attachment(target, portals, lun, bytes, isReadOnly, isBlank);
         return ControllerPublishVolumeResponse.newBuilder()

@@ -1,5 +1,7 @@
 package io.ashlar.csi.initiator;
 
+import io.ashlar.csi.model.NodeId;
+import io.ashlar.csi.model.NodeSecrets;
 import io.ashlar.csi.model.Portal;
 import io.ashlar.csi.model.Protocol;
 import io.ashlar.csi.model.Target;
@@ -9,8 +11,10 @@ import io.grpc.Status.Code;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +22,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,19 +36,31 @@ public final class Initiators {
 
     private final Function<Protocol, Fabric> fabrics;
     private final PortalFilter filter;
+    private final Optional<UsableSecrets> secrets;
     private final KeyLocks locks = new KeyLocks(Duration.ofMinutes(1));
     private final Set<Target> prepared = ConcurrentHashMap.newKeySet();
 
     /** Replaces the portals of publish contexts, which date from when their volumes were mapped. */
     private final Map<Target, List<Portal>> discovered = new ConcurrentHashMap<>();
 
-    public Initiators(PortalFilter filter) {
-        this(filter, protocol -> protocol == Protocol.ISCSI ? new IscsiFabric() : new NvmeFabric());
+    Initiators(
+            PortalFilter filter,
+            Optional<UsableSecrets> secrets,
+            Function<Protocol, Fabric> fabrics) {
+        this.filter = filter;
+        this.secrets = secrets;
+        this.fabrics = fabrics;
     }
 
-    Initiators(PortalFilter filter, Function<Protocol, Fabric> fabrics) {
-        this.filter = filter;
-        this.fabrics = fabrics;
+    /**
+     * @param secrets empty if the node does not authenticate
+     */
+    public static Initiators of(PortalFilter filter, Optional<NodeSecrets> secrets) {
+        Optional<UsableSecrets> usable = secrets.map(UsableSecrets::new);
+        var iscsi = new IscsiFabric(secrets.map(NodeSecrets::chap));
+        var nvme = new NvmeFabric(() -> usable.flatMap(each -> each.get().dhchap()));
+        return new Initiators(
+                filter, usable, protocol -> protocol == Protocol.ISCSI ? iscsi : nvme);
     }
 
     public static Disk disk(Protocol protocol, UUID volume) {
@@ -117,6 +135,76 @@ public final class Initiators {
         }
     }
 
+    /** The targets with which the node has sessions that lack its present secret. */
+    public Set<Target> outdated(NodeId node) {
+        return sessionsOf(node)
+                .filter(session -> !session.isCurrent())
+                .map(Session::target)
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * The secrets that the cluster may require. Empty while a session has none, and could not
+     * reconnect.
+     */
+    public Optional<NodeSecrets> enforceableSecrets(NodeId node) {
+        return secrets.map(UsableSecrets::get)
+                .filter(_ ->
+                        sessionsOf(node)
+                                .noneMatch(session -> session.login() == Session.Login.NO_SECRET));
+    }
+
+    private Stream<Session> sessionsOf(NodeId node) {
+        return Arrays.stream(Protocol.values())
+                .flatMap(protocol -> fabrics.apply(protocol).sessions().stream())
+                .filter(session -> node.hasInitiator(session.target().initiator()));
+    }
+
+    /**
+     * Opens a session with the present secret beside each outdated one. It closes an outdated one
+     * when the new ones are paths of all its devices, which may take another call.
+     */
+    public void replaceOutdated(Target target) throws IOException {
+        Fabric fabric = fabric(target);
+        locks.with(
+                target.name(),
+                () -> {
+                    prepare(target);
+                    List<Session> outdated =
+                            fabric.sessions(target).stream()
+                                    .filter(session -> !session.isCurrent())
+                                    .toList();
+                    List<String> failures =
+                            connectMissing(
+                                    target,
+                                    outdated.stream()
+                                            .filter(Session::isUp)
+                                            .map(Session::portal)
+                                            .distinct()
+                                            .toList());
+                    for (Session session : outdated) {
+                        if (isReplaced(session)) {
+                            LOG.info("closing the former session with {}", session.portal());
+                            fabric.disconnect(session);
+                        }
+                    }
+                    return failures;
+                });
+    }
+
+    private boolean isReplaced(Session outdated) {
+        Fabric fabric = fabric(outdated.target());
+        Set<String> unreached = new HashSet<>(fabric.devices(outdated));
+        for (Session other : fabric.sessions(outdated.target())) {
+            if (other.isCurrent()
+                    && other.isUp()
+                    && (!outdated.isUp() || other.portal().equals(outdated.portal()))) {
+                unreached.removeAll(fabric.devices(other));
+            }
+        }
+        return unreached.isEmpty();
+    }
+
     private void prepare(Target target) throws IOException {
         if (!prepared.contains(target)) {
             fabric(target).prepare(target);
@@ -127,7 +215,9 @@ public final class Initiators {
     /** Returns the failures. */
     private List<String> connectMissing(Target target, List<Portal> portals) {
         List<Portal> missing = new ArrayList<>(portals);
-        fabric(target).sessions(target).forEach(session -> missing.remove(session.portal()));
+        fabric(target).sessions(target).stream()
+                .filter(Session::isCurrent)
+                .forEach(session -> missing.remove(session.portal()));
         List<String> failures = new ArrayList<>();
         for (Portal portal : PortalFilter.reachable(missing)) {
             try {

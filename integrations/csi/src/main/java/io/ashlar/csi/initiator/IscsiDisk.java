@@ -191,7 +191,7 @@ final class IscsiDisk implements Disk {
     }
 
     private static List<Session> sessionsUp(Attachment attachment) {
-        return new IscsiFabric()
+        return new IscsiFabric(Optional.empty())
                 .sessions(attachment.target()).stream().filter(Session::isUp).toList();
     }
 

@@ -1,9 +1,11 @@
 package io.ashlar.csi.initiator;
 
+import io.ashlar.csi.linux.BlockDevice;
 import io.ashlar.csi.linux.Programs;
 import io.ashlar.csi.linux.Sysfs;
 import io.ashlar.csi.model.Ids;
 import io.ashlar.csi.model.Portal;
+import io.ashlar.csi.model.Protocol;
 import io.ashlar.csi.model.Target;
 import io.ashlar.csi.rpc.CsiException;
 import java.io.IOException;
@@ -12,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Sessions of the host's open-iscsi. An interface of its own gives them the driver's initiator
@@ -33,6 +37,14 @@ final class IscsiFabric implements Fabric {
                     "node.conn[0].timeo.login_timeout", "5",
                     "node.conn[0].timeo.noop_out_interval", "2",
                     "node.conn[0].timeo.noop_out_timeout", "2");
+
+    private static final String WITH_CHAP = "ashlar-chap-";
+
+    private final Optional<String> secret;
+
+    IscsiFabric(Optional<String> secret) {
+        this.secret = secret;
+    }
 
     @Override
     public void prepare(Target target) throws IOException {
@@ -55,26 +67,49 @@ final class IscsiFabric implements Fabric {
         }
     }
 
-    private static String interfaceName(Target target) {
-        return "ashlar-" + Ids.hash(target.initiator());
+    /** Each secret has its own interface, so that its sessions can exist beside former ones. */
+    private String interfaceName(Target target) {
+        return secret.map(chap -> WITH_CHAP + Ids.hash(target.initiator() + chap))
+                .orElse("ashlar-" + Ids.hash(target.initiator()));
     }
 
     @Override
-    public List<Session> sessions(Target target) {
+    public List<Session> sessions() {
         List<Session> sessions = new ArrayList<>();
         for (Path session : Sysfs.list(Path.of("/sys/class/iscsi_session"), "session\\d+")) {
-            if (Sysfs.read(session.resolve("targetname")).equals(target.name())
-                    && Sysfs.read(session.resolve("initiatorname")).equals(target.initiator())) {
-                Path connection =
-                        Path.of("/sys/class/iscsi_connection/connection" + number(session) + ":0");
-                String address = Sysfs.read(connection.resolve("persistent_address"));
-                String port = Sysfs.read(connection.resolve("persistent_port"));
-                boolean isUp = Sysfs.read(session.resolve("state")).equals("LOGGED_IN");
-                Portal.parse(address + ":" + port)
-                        .ifPresent(portal -> sessions.add(new Session(session, portal, isUp)));
-            }
+            var target =
+                    new Target(
+                            Protocol.ISCSI,
+                            Sysfs.read(session.resolve("targetname")),
+                            Sysfs.read(session.resolve("initiatorname")));
+            Path connection =
+                    Path.of("/sys/class/iscsi_connection/connection" + number(session) + ":0");
+            String address = Sysfs.read(connection.resolve("persistent_address"));
+            String port = Sysfs.read(connection.resolve("persistent_port"));
+            boolean isUp = Sysfs.read(session.resolve("state")).equals("LOGGED_IN");
+            Session.Login login = login(target, Sysfs.read(session.resolve("ifacename")));
+            Portal.parse(address + ":" + port)
+                    .ifPresent(portal ->
+                            sessions.add(new Session(session, target, portal, isUp, login)));
         }
         return sessions;
+    }
+
+    private Session.Login login(Target target, String name) {
+        if (secret.isEmpty() || name.equals(interfaceName(target))) {
+            return Session.Login.CURRENT;
+        }
+        return name.startsWith(WITH_CHAP) ? Session.Login.FORMER_SECRET : Session.Login.NO_SECRET;
+    }
+
+    @Override
+    public Set<String> devices(Session session) {
+        return Sysfs.list(session.directory().resolve("device"), "target.+").stream()
+                .flatMap(target -> Sysfs.list(target, "[\\d:]+").stream())
+                .flatMap(unit -> BlockDevice.in(unit.resolve("block"), ScsiPath.NAMES).stream())
+                .filter(disk -> !Sysfs.list(disk.sysfs("holders"), ".+").isEmpty())
+                .map(disk -> new ScsiPath(disk).cachedWwid())
+                .collect(Collectors.toSet());
     }
 
     private static String number(Path session) {
@@ -91,6 +126,7 @@ final class IscsiFabric implements Fabric {
                         "--interface=" + interfaceName(target));
         iscsiadm(record, "--op=new");
         update(record, SETTINGS);
+        setSecret(record, "node.session.auth.", target);
         iscsiadm(record, "--login");
     }
 
@@ -103,16 +139,41 @@ final class IscsiFabric implements Fabric {
     public List<Portal> discover(Target target, Portal portal) throws IOException {
         List<String> record =
                 List.of(
-                        "--mode=discovery",
+                        "--mode=discoverydb",
                         "--type=sendtargets",
                         "--portal=" + portal,
                         "--interface=" + interfaceName(target));
+        iscsiadm(record, "--op=new");
+        setSecret(record, "discovery.sendtargets.auth.", target);
+        List<String> discovery = new ArrayList<>(record);
+        discovery.add("--discover");
         return DISCOVERED
-                .matcher(iscsiadm(record, "--op=nonpersistent"))
+                .matcher(iscsiadm(discovery, "--op=nonpersistent"))
                 .results()
                 .filter(line -> line.group(2).equals(target.name()))
                 .flatMap(line -> Portal.parse(line.group(1)).stream())
                 .toList();
+    }
+
+    /** open-iscsi also offers "None", so the login works before the cluster has the secret. */
+    private void setSecret(List<String> record, String prefix, Target target) throws IOException {
+        if (secret.isPresent()) {
+            update(
+                    record,
+                    Map.of(
+                            prefix + "authmethod",
+                            "CHAP",
+                            prefix + "username",
+                            target.initiator(),
+                            prefix + "password",
+                            secret.get(),
+                            // The defaults in iscsid.conf may ask for mutual CHAP with another
+                            // array.
+                            prefix + "username_in",
+                            "",
+                            prefix + "password_in",
+                            ""));
+        }
     }
 
     private static void update(List<String> record, Map<String, String> settings)

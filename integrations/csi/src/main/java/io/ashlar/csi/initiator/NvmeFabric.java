@@ -4,6 +4,7 @@ import io.ashlar.csi.linux.Programs;
 import io.ashlar.csi.linux.Sysfs;
 import io.ashlar.csi.model.Ids;
 import io.ashlar.csi.model.Portal;
+import io.ashlar.csi.model.Protocol;
 import io.ashlar.csi.model.Target;
 import io.ashlar.csi.rpc.CsiException;
 import java.io.IOException;
@@ -12,13 +13,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** NVMe/TCP controllers. It needs only the host's kernel, and ignores {@code /etc/nvme}. */
 final class NvmeFabric implements Fabric {
     private static final Path FABRICS = Path.of("/dev/nvme-fabrics");
+    private static final String DISCOVERY_NQN = "nqn.2014-08.org.nvmexpress.discovery";
     private static final Pattern ADDRESS = Pattern.compile("traddr=([^,]+),trsvcid=(\\d+).*");
     private static final Pattern LOG_ENTRY =
             Pattern.compile(
@@ -30,8 +36,22 @@ final class NvmeFabric implements Fabric {
             "transport=tcp,traddr=%s,trsvcid=%s,nqn=%s,hostnqn=%s,hostid=%s,"
                     + "keep_alive_tmo=5,reconnect_delay=2,ctrl_loss_tmo=-1";
 
+    private final Supplier<Optional<String>> key;
+
+    /**
+     * @param key empty if the node has none, or its kernel cannot use one
+     */
+    NvmeFabric(Supplier<Optional<String>> key) {
+        this.key = key;
+    }
+
     @Override
     public void prepare(Target target) throws IOException {
+        loadModule();
+        requireMultipath();
+    }
+
+    static void loadModule() throws IOException {
         if (!Files.exists(Path.of("/sys/module/nvme_tcp"))) {
             Programs.Result loaded = Programs.onHost("modprobe", "nvme-tcp");
             if (!loaded.isSuccess()) {
@@ -40,6 +60,9 @@ final class NvmeFabric implements Fabric {
                         loaded.output());
             }
         }
+    }
+
+    private static void requireMultipath() {
         if (!Sysfs.read(Path.of("/sys/module/nvme_core/parameters/multipath")).equals("Y")) {
             throw CsiException.failedPrecondition(
                     "native NVMe multipathing is off; boot this node with nvme_core.multipath=Y, or use a storage class with protocol: iscsi");
@@ -47,31 +70,55 @@ final class NvmeFabric implements Fabric {
     }
 
     @Override
-    public List<Session> sessions(Target target) {
+    public List<Session> sessions() {
         List<Session> sessions = new ArrayList<>();
-        for (Path controller : controllers(target.name())) {
+        for (Path controller : controllers()) {
             Matcher address = ADDRESS.matcher(Sysfs.read(controller.resolve("address")));
-            if (address.matches()
-                    && Sysfs.read(controller.resolve("hostnqn")).equals(target.initiator())) {
+            var target =
+                    new Target(
+                            Protocol.NVME_TCP,
+                            Sysfs.read(controller.resolve("subsysnqn")),
+                            Sysfs.read(controller.resolve("hostnqn")));
+            if (address.matches() && !target.name().equals(DISCOVERY_NQN)) {
                 Portal.parse(address.group(1) + ":" + address.group(2))
                         .ifPresent(portal ->
-                                sessions.add(new Session(controller, portal, isLive(controller))));
+                                sessions.add(
+                                        new Session(
+                                                controller,
+                                                target,
+                                                portal,
+                                                isLive(controller),
+                                                login(controller))));
             }
         }
         return sessions;
     }
 
+    private Session.Login login(Path controller) {
+        String used = Sysfs.read(controller.resolve("dhchap_secret"));
+        if (key.get().orElse(used).equals(used)) {
+            return Session.Login.CURRENT;
+        }
+        return used.startsWith("DHHC-1:") ? Session.Login.FORMER_SECRET : Session.Login.NO_SECRET;
+    }
+
+    @Override
+    public Set<String> devices(Session session) {
+        return Sysfs.list(session.directory(), "nvme\\d+c\\d+n\\d+").stream()
+                .map(path -> Sysfs.read(path.resolve("wwid")))
+                .collect(Collectors.toSet());
+    }
+
     /** Makes the kernel read the namespaces again, in case it has missed a notification. */
     static void rescan(String subsystem) {
-        controllers(subsystem).stream()
+        controllers().stream()
+                .filter(controller -> Sysfs.read(controller.resolve("subsysnqn")).equals(subsystem))
                 .filter(NvmeFabric::isLive)
                 .forEach(controller -> Sysfs.trigger(controller.resolve("rescan_controller"), "1"));
     }
 
-    private static List<Path> controllers(String subsystem) {
-        return Sysfs.list(Path.of("/sys/class/nvme"), "nvme\\d+").stream()
-                .filter(controller -> Sysfs.read(controller.resolve("subsysnqn")).equals(subsystem))
-                .toList();
+    private static List<Path> controllers() {
+        return Sysfs.list(Path.of("/sys/class/nvme"), "nvme\\d+");
     }
 
     private static boolean isLive(Path controller) {
@@ -87,7 +134,10 @@ final class NvmeFabric implements Fabric {
                         target.name(),
                         target.initiator(),
                         hostId(target));
-        Files.writeString(FABRICS, options, StandardOpenOption.WRITE);
+        // A controller with a key is opened beside the one that it replaces.
+        String authentication =
+                key.get().map(text -> ",duplicate_connect,dhchap_secret=" + text).orElse("");
+        Files.writeString(FABRICS, options + authentication, StandardOpenOption.WRITE);
     }
 
     private static UUID hostId(Target target) {

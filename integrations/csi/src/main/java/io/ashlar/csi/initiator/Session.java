@@ -1,6 +1,7 @@
 package io.ashlar.csi.initiator;
 
 import io.ashlar.csi.model.Portal;
+import io.ashlar.csi.model.Target;
 import java.nio.file.Path;
 
 /**
@@ -8,4 +9,16 @@ import java.nio.file.Path;
  *
  * @param directory in sysfs
  */
-record Session(Path directory, Portal portal, boolean isUp) {}
+record Session(Path directory, Target target, Portal portal, boolean isUp, Login login) {
+    /** What the session presents when it reconnects. That cannot be changed while it exists. */
+    enum Login {
+        /** The same as a new session. */
+        CURRENT,
+        FORMER_SECRET,
+        NO_SECRET
+    }
+
+    boolean isCurrent() {
+        return login == Login.CURRENT;
+    }
+}

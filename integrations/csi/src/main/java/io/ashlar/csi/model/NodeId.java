@@ -2,6 +2,7 @@ package io.ashlar.csi.model;
 
 import io.ashlar.common.InitiatorName;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -57,6 +58,15 @@ public record NodeId(String name) {
      */
     public String initiator(Protocol protocol, String project) {
         return initiatorPrefix(protocol, project) + name;
+    }
+
+    /** Whether the driver presents this name on the node, for any project. */
+    public boolean hasInitiator(String initiator) {
+        List<String> parts = List.of(initiator.split(":", -1));
+        return parts.size() > 2
+                && ofInitiator(initiator, parts.get(parts.size() - 2))
+                        .filter(this::equals)
+                        .isPresent();
     }
 
     private static String initiatorPrefix(Protocol protocol, String project) {

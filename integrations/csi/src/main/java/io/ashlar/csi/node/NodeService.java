@@ -2,6 +2,7 @@ package io.ashlar.csi.node;
 
 import io.ashlar.csi.initiator.Initiators;
 import io.ashlar.csi.initiator.PortalFilter;
+import io.ashlar.csi.kubernetes.SecretStore;
 import io.ashlar.csi.model.Access;
 import io.ashlar.csi.model.Attachment;
 import io.ashlar.csi.model.Ids;
@@ -9,6 +10,7 @@ import io.ashlar.csi.model.NodeId;
 import io.ashlar.csi.rpc.Calls;
 import io.ashlar.csi.rpc.CsiException;
 import io.ashlar.csi.rpc.KeyLocks;
+import io.ashlar.csi.rpc.Periodic;
 import io.ashlar.csi.v1.NodeExpandVolumeRequest;
 import io.ashlar.csi.v1.NodeExpandVolumeResponse;
 import io.ashlar.csi.v1.NodeGetCapabilitiesRequest;
@@ -35,6 +37,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Validates and routes the kubelet's calls. Changes of one volume run one at a time. */
 public final class NodeService extends NodeGrpc.NodeImplBase {
@@ -42,19 +45,26 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
     private static final String TARGET_PATH = "target_path";
 
     private final KeyLocks locks = new KeyLocks(Duration.ofSeconds(10));
+    private final NodeId node;
+    private final Optional<Enrollment> enrollment;
     private final NodeGetInfoResponse info;
     private final StateDirectory state;
     private final Initiators initiators;
     private final Staging staging;
     private final Publishing publishing;
 
+    /**
+     * @param store empty if the node need not authenticate; it still uses secrets that it has
+     */
     public NodeService(
-            NodeId node,
+            String nodeName,
+            Optional<SecretStore> store,
             int volumesMax,
             Map<String, String> topology,
             Path stateDirectory,
             PortalFilter portals)
             throws IOException {
+        node = NodeId.ofName(nodeName);
         var response =
                 NodeGetInfoResponse.newBuilder()
                         .setNodeId(node.toString())
@@ -64,13 +74,25 @@ public final class NodeService extends NodeGrpc.NodeImplBase {
         }
         info = response.build();
         state = new StateDirectory(stateDirectory);
-        initiators = new Initiators(portals);
+        var secrets = new SecretFile(stateDirectory, node);
+        if (store.isPresent()) {
+            secrets.createIfMissing();
+        }
+        initiators = Initiators.of(portals, secrets.read());
+        enrollment = store.map(each -> new Enrollment(nodeName, initiators, each));
         staging = new Staging(state, initiators);
         publishing = new Publishing(state);
     }
 
-    public void startPathMonitor() {
-        new PathMonitor(state, initiators, locks).start();
+    /**
+     * Call it before the registration, so that a new node's first mapping is authenticated already.
+     */
+    public void startBackgroundWork() {
+        new PathMonitor(node, state, initiators, locks).start();
+        enrollment.ifPresent(each -> {
+            each.attempt();
+            Periodic.start("enrollment", PathMonitor.ROUND, "enroll", each::attempt);
+        });
     }
 
     @Override

@@ -2,11 +2,13 @@ package io.ashlar.csi.node;
 
 import io.ashlar.csi.initiator.Initiators;
 import io.ashlar.csi.model.Attachment;
+import io.ashlar.csi.model.NodeId;
 import io.ashlar.csi.model.Portal;
 import io.ashlar.csi.model.Target;
-import io.ashlar.csi.rpc.CsiException;
 import io.ashlar.csi.rpc.KeyLocks;
+import io.ashlar.csi.rpc.Periodic;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,45 +16,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Gives staged volumes the paths that they lack. A volume can stay staged for longer than any
- * storage node remains in the cluster. Runs on a thread of its own.
+ * Gives staged volumes the paths that they lack, and replaces sessions that lack the secret. A
+ * volume can stay staged for longer than any storage node remains in the cluster. Runs on a thread
+ * of its own.
  */
 final class PathMonitor {
-    private static final Logger LOG = LoggerFactory.getLogger(PathMonitor.class);
-    private static final int ROUND_SECONDS = 10;
+
+    static final Duration ROUND = Duration.ofSeconds(10);
+    private static final String TASK = "update the paths";
 
     /** Each discovery leaves lines in the kernel's log, so it runs only every five minutes. */
     private static final int ROUNDS_PER_DISCOVERY = 30;
 
-    private interface Step {
-        void run() throws IOException;
-    }
-
+    private final NodeId node;
     private final StateDirectory state;
     private final Initiators initiators;
     private final KeyLocks volumeLocks;
     private final Map<Target, Long> rounds = new HashMap<>();
 
-    PathMonitor(StateDirectory state, Initiators initiators, KeyLocks volumeLocks) {
+    PathMonitor(NodeId node, StateDirectory state, Initiators initiators, KeyLocks volumeLocks) {
+        this.node = node;
         this.state = state;
         this.initiators = initiators;
         this.volumeLocks = volumeLocks;
     }
 
     void start() {
-        Executors.newSingleThreadScheduledExecutor(
-                        Thread.ofPlatform().daemon().name("path-monitor").factory())
-                .scheduleWithFixedDelay(
-                        () -> attempt(this::runRound),
-                        ROUND_SECONDS,
-                        ROUND_SECONDS,
-                        TimeUnit.SECONDS);
+        Periodic.start("path-monitor", ROUND, TASK, this::runRound);
     }
 
     private void runRound() throws IOException {
@@ -77,6 +69,9 @@ final class PathMonitor {
         for (StagedVolume volume : volumes) {
             volumeLocks.ifFree(volume.id().toString(), () -> addPaths(volume.id()));
         }
+        for (Target target : initiators.outdated(node)) {
+            attempt(() -> initiators.replaceOutdated(target));
+        }
     }
 
     /** Reads the record again, because the volume may have been unstaged during the round. */
@@ -85,12 +80,7 @@ final class PathMonitor {
                 state.find(id).ifPresent(volume -> volume.disk().addPaths(volume.attachment())));
     }
 
-    /** A failure affects neither the other steps nor the next round. */
-    private static void attempt(Step step) {
-        try {
-            step.run();
-        } catch (IOException | RuntimeException e) {
-            LOG.warn("cannot update the paths: {}", CsiException.describe(e));
-        }
+    private static void attempt(Periodic.Step step) {
+        Periodic.attempt(TASK, step);
     }
 }
