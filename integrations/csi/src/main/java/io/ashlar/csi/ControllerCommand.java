@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -21,6 +22,9 @@ import picocli.CommandLine.Option;
 @Command(name = "controller", description = "Serve the controller service.")
 @SuppressWarnings("NullAway.Init") // picocli sets the required options.
 final class ControllerCommand implements Callable<Integer> {
+    /** Short, since another node can be tried. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
     @Option(
             names = "--endpoint",
             required = true,
@@ -54,7 +58,10 @@ final class ControllerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var cluster = new Cluster(new FailoverClient(nodes, new Credentials(caFile, tokenFile)));
+        var cluster =
+                new Cluster(
+                        new FailoverClient(
+                                nodes, new Credentials(caFile, tokenFile, CONNECT_TIMEOUT)));
         Optional<HostSecrets> secrets =
                 options.secretStore().map(store -> new HostSecrets(cluster, store));
         secrets.ifPresent(HostSecrets::start);

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -32,6 +33,7 @@ import tools.jackson.databind.JsonNode;
  * protocol. A real API server enforces the chart's permissions. Each step builds on the previous
  * ones.
  */
+@Order(3)
 @Tag("kubernetes")
 @Tag("needs.root")
 @Tag("needs.micromamba")
@@ -264,7 +266,7 @@ final class CsiAuthenticationIT {
     private void await(String what, Waiting.Condition condition) throws InterruptedException {
         Waiting.until(
                 what,
-                Driver.TIMEOUT,
+                Driver.TIMEOUT.multipliedBy(2),
                 () -> {
                     Thread.sleep(Duration.ofSeconds(2));
                     return condition.holds();

@@ -16,16 +16,20 @@ import java.util.Arrays;
  * restart. Thread-safe.
  */
 public final class Credentials {
-    /** Includes the TLS handshake. */
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
+    private final Duration connectTimeout;
     private final Path caFile;
     private final Path tokenFile;
     private byte[] trusted;
     private ApiClient client;
 
-    /** Fails if a file is unusable. */
-    public Credentials(Path caFile, Path tokenFile) {
+    /**
+     * Fails if a file is unusable.
+     *
+     * @param connectTimeout includes the TLS handshake
+     */
+    public Credentials(Path caFile, Path tokenFile, Duration connectTimeout) {
+        this.connectTimeout = connectTimeout;
         this.caFile = caFile;
         this.tokenFile = tokenFile;
         token();
@@ -54,7 +58,7 @@ public final class Credentials {
 
     private ApiClient trusting(byte[] pem) {
         try {
-            return new ApiClient(TlsContexts.trusting(pem), CONNECT_TIMEOUT);
+            return new ApiClient(TlsContexts.trusting(pem), connectTimeout);
         } catch (GeneralSecurityException | IOException e) {
             throw CsiException.failedPrecondition(
                     "%s holds no certificate (%s); use a node's tls/ca.crt", caFile, e);

@@ -115,6 +115,12 @@ public final class Initiators {
     /** Learns of added nodes, and ends the reconnection attempts to removed ones. */
     public void discover(Target target) throws IOException {
         Fabric fabric = fabric(target);
+        locks.with(
+                target.name(),
+                () -> {
+                    prepare(target);
+                    return List.of();
+                });
         List<Session> sessions = new ArrayList<>(fabric.sessions(target));
         // No single node's outdated view or failure may persist.
         Collections.shuffle(sessions);

@@ -17,7 +17,11 @@ import tools.jackson.databind.JsonNode;
 
 /** Requests to the API server with the pod's service account. Thread-safe. */
 public final class KubernetesApi {
-    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    /**
+     * There is no other server to try, and a TLS handshake is slow on a worker without spare CPU.
+     */
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
     private static final long RESPONSE_BYTES_MAX = 32 << 20;
 
     private final URI server;
@@ -28,7 +32,7 @@ public final class KubernetesApi {
      */
     public KubernetesApi(URI server, Path account) {
         this.server = server;
-        credentials = new Credentials(account.resolve("ca.crt"), account.resolve("token"));
+        credentials = new Credentials(account.resolve("ca.crt"), account.resolve("token"), TIMEOUT);
     }
 
     /** The address that the kubelet gives to each pod. */

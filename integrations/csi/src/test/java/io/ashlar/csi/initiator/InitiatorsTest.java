@@ -26,10 +26,13 @@ final class InitiatorsTest {
     private static final class FakeFabric implements Fabric {
         final List<Session> sessions = new ArrayList<>();
         final List<Portal> portals = new ArrayList<>();
+        boolean isPrepared;
         final Map<Session, Set<String>> devices = new HashMap<>();
 
         @Override
-        public void prepare(Target target) {}
+        public void prepare(Target target) {
+            isPrepared = true;
+        }
 
         @Override
         public Set<String> devices(Session session) {
@@ -53,6 +56,7 @@ final class InitiatorsTest {
 
         @Override
         public List<Portal> discover(Target target, Portal portal) {
+            assertThat(isPrepared).as("the interface of a new secret exists").isTrue();
             return portals;
         }
     }
