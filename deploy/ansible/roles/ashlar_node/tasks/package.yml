@@ -12,6 +12,12 @@
     install_recommends: false
   when: not (ansible_check_mode and ashlar_node_copy is changed)
 
+- name: Install ISA-L, which makes erasure coding faster
+  ansible.builtin.apt:
+    name: libisal2
+    install_recommends: false
+  failed_when: false # nodes compute the same parity without it
+
 - name: Set the options of the service
   ansible.builtin.lineinfile:
     path: /etc/default/ashlar

@@ -419,11 +419,11 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setPool
       tags: [pools]
-      summary: Change a pool's compression, replicas or number of placement groups.
+      summary: Change a pool's compression, replicas, erasure code or number of placement groups.
       description: >-
         Absent settings are unchanged. Compression applies to future writes; encrypted volumes do not compress.
-        Replicas are added or removed in the background. Groups are split automatically as the cluster grows, and
-        cannot be merged.
+        Replicas are added or removed, and cold data is encoded or decoded, in the background. Groups are split
+        automatically as the cluster grows, and cannot be merged.
       x-ashlar-audit: changed pool {pool}
       x-ashlar-role: admin
       x-ashlar-verbs: [pool set]
@@ -2766,6 +2766,8 @@ components:
         promisedBytes: {type: integer, format: int64}
         trashBytes: {type: integer, format: int64, description: The part of promisedBytes that belongs to volumes in the trash}
         leftBytes: {type: integer, format: int64, description: What hosts could still write to this pool alone before its first node is full}
+        replicatedBytes: {type: [integer, 'null'], format: int64, description: 'An estimate of the data that is replicated, counted once'}
+        encoded: {anyOf: [{$ref: '#/components/schemas/EncodedSpace'}, {type: 'null'}], description: Absent if all its data is replicated}
     DomainCapacity:
       type: object
       required: [name, nodes, capacityBytes, usedBytes, promisedBytes, leftBytes]
@@ -2808,6 +2810,7 @@ components:
         samples: {type: integer}
         seconds: {type: integer, format: int64}
         deviceAvailableBytes: {type: [object, 'null'], additionalProperties: {type: integer, format: int64}, description: '`availableBytes` of each working device, by its id'}
+        encoded: {type: [object, 'null'], x-ashlar-keys: Integer, additionalProperties: {$ref: '#/components/schemas/EncodedSpace'}, description: 'The stripes of the groups of which it is primary, by pool id'}
     Audit:
       type: object
       required: [index, time, address, node, action]
@@ -2958,6 +2961,7 @@ components:
         devices: {type: array, items: {$ref: '#/components/schemas/Device'}}
         links: {type: [array, 'null'], items: {$ref: '#/components/schemas/DataLink'}, description: Its outgoing data streams that are up}
         build: {anyOf: [{$ref: '#/components/schemas/Build'}, {type: 'null'}]}
+        fragments: {type: [boolean, 'null'], description: 'True if it may have fragments of erasure-coded data, or absent'}
     DataLink:
       type: object
       description: What carries a node's data stream to another node. Counts are since the node started.
@@ -3001,6 +3005,7 @@ components:
         sizeBytes: {type: [integer, 'null'], format: int64, description: 'Size of its file system, or the configured limit; `capacityBytes` is the part that the device can use'}
         replicas: {type: [integer, 'null'], description: In-sync replicas on it}
         draining: {type: [boolean, 'null'], description: Whether its replicas move to the node's other devices}
+        fragments: {type: [boolean, 'null'], description: 'True if it may have fragments of erasure-coded data, or absent'}
     DeviceState:
       type: object
       additionalProperties: false
@@ -3038,6 +3043,7 @@ components:
         wallMillis: {type: [integer, 'null'], format: int64, description: 'Its clock, in milliseconds since 1970'}
         canVote: {type: [boolean, 'null'], description: Whether it votes in the control plane now}
         copying: {anyOf: [{$ref: '#/components/schemas/Copying'}, {type: 'null'}]}
+        encoded: {type: [object, 'null'], x-ashlar-keys: Integer, additionalProperties: {$ref: '#/components/schemas/EncodedSpace'}, description: 'The stripes of the groups of which it is primary, by pool id'}
     HealthReport:
       type: object
       required: [status, conditions, mutes]
@@ -3045,6 +3051,7 @@ components:
         status: {type: string, enum: [OK, WARNING, CRITICAL], description: The highest severity that is not muted}
         conditions: {type: array, items: {$ref: '#/components/schemas/Condition'}, description: The most severe first}
         mutes: {type: array, items: {$ref: '#/components/schemas/Mute'}}
+        failuresSurvived: {type: [object, 'null'], additionalProperties: {type: integer}, description: 'For each erasure-coded pool, how many more failure domains may be lost without losing data; negative if some is unavailable'}
     Condition:
       type: object
       required: [code, severity, subject, message, effect, remedy]
@@ -3358,6 +3365,22 @@ components:
         compression: {type: string, enum: [none, lz4], description: Applies to future writes}
         volumes: {type: integer}
         qos: {anyOf: [{$ref: '#/components/schemas/Qos'}, {type: 'null'}]}
+        coding: {anyOf: [{$ref: '#/components/schemas/PoolCoding'}, {type: 'null'}], description: Absent if all its data is replicated}
+    PoolCoding:
+      type: object
+      required: [coldSeconds, groupsLeft]
+      properties:
+        code: {type: [string, 'null'], description: 'Such as `4+2`; absent while the pool is being decoded'}
+        coldSeconds: {type: integer, format: int64, description: How long data must be unchanged before it is encoded}
+        groupsLeft: {type: integer, description: Placement groups that have yet to adapt their stripes to the code and the devices}
+    EncodedSpace:
+      type: object
+      description: What stripes hold. It is too low for a while after a group has changed its primary.
+      required: [liveBytes, deadBytes, fragmentBytes]
+      properties:
+        liveBytes: {type: integer, format: int64, description: 'Data that a volume, snapshot or clone reads'}
+        deadBytes: {type: integer, format: int64, description: Overwritten or deleted data whose stripes are not rewritten yet}
+        fragmentBytes: {type: integer, format: int64, description: 'All fragments, with parity, before compression'}
     Qos:
       type: object
       description: Absent values are unlimited.
@@ -3464,6 +3487,9 @@ components:
         placementGroups: {type: [integer, 'null'], description: 'A higher power of two, up to 16384'}
         replicas: {type: [integer, 'null'], description: '1 to 5, and at most the number of failure domains'}
         inSyncMin: {type: [integer, 'null'], description: 'Default beside replicas: one less than that, and at least 1'}
+        code: {type: [string, 'null'], description: 'The erasure code for cold data: `4+2`, `2+2`, `2+1`, or `none` to decode'}
+        coldSeconds: {type: [integer, 'null'], format: int64, description: How long data must be unchanged before it is encoded; at first an hour}
+        force: {type: [boolean, 'null'], description: Accept a code and replicas that survive different numbers of failures}
     Group:
       type: object
       required: [id, health, epoch, primary, members, targets]

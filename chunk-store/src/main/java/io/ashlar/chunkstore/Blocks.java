@@ -6,6 +6,7 @@ import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.PieceSums;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Consecutive blocks with their checksums. The checksums accompany the data from where it entered
@@ -43,6 +44,22 @@ public record Blocks(Payload data, int[] checksums) {
             checksums[i] = data.crc32c(i * Sizes.BLOCK_BYTES, Sizes.BLOCK_BYTES);
         }
         return new Blocks(data, checksums);
+    }
+
+    /** Returns the parts, one after another. */
+    public static Blocks joined(List<Blocks> parts) {
+        if (parts.size() == 1) {
+            return parts.getFirst();
+        }
+        int[] checksums =
+                parts.stream().flatMapToInt(part -> Arrays.stream(part.checksums)).toArray();
+        byte[] bytes = new byte[checksums.length * Sizes.BLOCK_BYTES];
+        int at = 0;
+        for (Blocks part : parts) {
+            part.data.copyTo(0, bytes, at, part.data.length());
+            at += part.data.length();
+        }
+        return new Blocks(Payload.of(bytes), checksums);
     }
 
     public int count() {

@@ -48,7 +48,7 @@ final class FormatInventory {
                             + "Limits|ReservationCodec|PeerQueries|StateFile|LearnState"
                             + "|PeerFrame|Hello|HelloAck|HelloRefused|LinkSignal"
                             + "|DeviceIdentity|Superblock|JournalRecord|SyncMarker|PageMap|FlushStamp"
-                            + "|Keys|BlockRecord|Unit|GroupRecords|Seal))");
+                            + "|Keys|BlockRecord|Unit|GroupRecords|Seal|StripeMapCodec))");
 
     private static final List<String> PACKAGES =
             List.of(

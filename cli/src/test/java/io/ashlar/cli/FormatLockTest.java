@@ -66,16 +66,21 @@ class FormatLockTest {
     void laterCommandsAndMessagesNameTheirVersion() throws IOException {
         List<String> baseline = Files.readAllLines(fileOf(FormatVersion.BASELINE));
         List<String> second = Files.readAllLines(fileOf(2));
+        List<String> third = Files.readAllLines(fileOf(3));
         inventory
                 .records()
                 .forEach((line, record) -> {
                     boolean isCommand = Command.class.isAssignableFrom(record);
-                    if (Command.Version2.class.isAssignableFrom(record)) {
+                    if (Command.Version3.class.isAssignableFrom(record)) {
+                        assertThat(third).as("the commands of version 3" + HELP).contains(line);
+                    } else if (Command.Version2.class.isAssignableFrom(record)) {
                         assertThat(second).as("the commands of version 2" + HELP).contains(line);
                     } else if ((isCommand || PeerMessage.class.isAssignableFrom(record))
                             && !baseline.contains(line)) {
-                        assertThat(record.getDeclaredMethods())
+                        Class<?> general = isCommand ? Command.class : PeerMessage.class;
+                        assertThat(record.getMethods())
                                 .as("the methods of " + line + HELP)
+                                .filteredOn(method -> method.getDeclaringClass() != general)
                                 .extracting(Method::getName)
                                 .contains(isCommand ? "formatVersion" : "wireVersion");
                     }

@@ -1,5 +1,9 @@
 package io.ashlar.common;
 
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
 /**
  * Whole 4 KiB blocks inside one chunk.
  *
@@ -10,6 +14,17 @@ package io.ashlar.common;
 public record BlockRange(ChunkId chunk, int first, int count) {
     public BlockRange {
         Check.argument(first >= 0 && count > 0, "blocks %s+%s", first, count);
+    }
+
+    /** The runs of set bits, each cut to a maximum length. */
+    public static List<BlockRange> runs(ChunkId chunk, BitSet blocks, int lengthMax) {
+        List<BlockRange> runs = new ArrayList<>();
+        for (int from = blocks.nextSetBit(0); from >= 0; ) {
+            int end = Math.min(blocks.nextClearBit(from), from + lengthMax);
+            runs.add(new BlockRange(chunk, from, end - from));
+            from = blocks.nextSetBit(end);
+        }
+        return runs;
     }
 
     /** The block after the last. */

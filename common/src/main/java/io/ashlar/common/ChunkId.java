@@ -16,6 +16,9 @@ public record ChunkId(VolumeId volume, long layer, long index) implements Compar
      */
     public static final long FIRST_LAYER = 1;
 
+    /** The reserved layer with a chunk's stripe map. No span includes it (ADR 45). */
+    public static final long STRIPE_MAP_LAYER = 1L << 62;
+
     public ChunkId {
         Check.argument(layer > 0 && index >= 0, "layer %s, chunk %s", layer, index);
     }
@@ -38,6 +41,10 @@ public record ChunkId(VolumeId volume, long layer, long index) implements Compar
     /** The same chunk in another layer. */
     public ChunkId in(long otherLayer) {
         return new ChunkId(volume, otherLayer, index);
+    }
+
+    public boolean isStripeMap() {
+        return layer == STRIPE_MAP_LAYER;
     }
 
     public boolean isOfFirstLayer() {

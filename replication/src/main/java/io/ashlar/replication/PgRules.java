@@ -203,7 +203,31 @@ public record PgRules(Set<Rule> off) {
          */
         NEAR_DECIDED,
         /** A secondary checks its lease and uncommitted entries after the data was fetched. */
-        NEAR_CHECK
+        NEAR_CHECK,
+        /** A stripe enters the map only when all its fragments are durable. */
+        FRAGMENTS_STORED,
+        /** A stripe enters the map only if it lies within the newest layout. */
+        FRAGMENTS_IN_LAYOUT,
+        /**
+         * A read of replicated blocks is repeated if the chunk's stripes have changed meanwhile.
+         */
+        STRIPES_UNCHANGED,
+        /** A discard hides encoded blocks. */
+        TRIM_SEES_STRIPES,
+        /** A chunk with a stripe map has no layer map. */
+        LAYER_MAP_SEES_STRIPES,
+        /** Dead blocks leave the stripe map before reclaim reports that it is done. */
+        RECLAIM_STRIPES,
+        /** A fragment is deleted only after the map without it is committed. */
+        DELETE_AFTER_COMMIT,
+        /** An offered fragment is deleted only after a later entry of the term is committed. */
+        OFFER_CONFIRMED,
+        /** An offered fragment is kept if its chunk belongs to another group. */
+        OFFER_OWN_CHUNKS,
+        /** An offered fragment is kept while its stripe is being written. */
+        OFFER_NOT_WRITING,
+        /** A group reports a layout only when all its fragments lie within it. */
+        LAYOUT_COMPLETE
     }
 
     /** The production configuration. */

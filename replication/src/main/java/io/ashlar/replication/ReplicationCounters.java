@@ -63,4 +63,13 @@ public final class ReplicationCounters {
 
     /** Times that this node became primary of a group. */
     public final LongAdder primaryTerms = new LongAdder();
+
+    /** Data that this process has encoded into new stripes, in bytes. */
+    public final LongAdder encodedBytes = new LongAdder();
+
+    /** Bytes that it has computed from other fragments, for reads and for repairs. */
+    public final LongAdder decodedBytes = new LongAdder();
+
+    /** Bytes of the fragments that it has rebuilt or moved. */
+    public final LongAdder replacedFragmentBytes = new LongAdder();
 }

@@ -14,13 +14,17 @@ final class Combination {
     /** Long enough to detect a slow disk, and to replace it after the shortest away time. */
     private static final long SLOW_DISK_FAULT_NANOS = 40 * SimWorld.SECOND;
 
+    private static final int RUNS_PER_ENCODING = 3;
+
     private final SimRandom random;
+    private final boolean encodes;
 
     /** How likely each feature is, so that some runs have few and some nearly all. */
     private final double share;
 
     private Combination(long seed) {
         this.random = new SimRandom(seed ^ 0x3C6EF372FE94F82BL);
+        this.encodes = seed % RUNS_PER_ENCODING == 1;
         this.share = random.pick(List.of(0.25, 0.5, 0.75));
     }
 
@@ -45,7 +49,8 @@ final class Combination {
         }
         // Only the control loop adds replicas, and restarts the fills that a recovery has
         // cancelled.
-        boolean hasControlLoop = has() || recovers || kinds.contains(FaultKind.CHANGE_REPLICAS);
+        boolean hasControlLoop =
+                has() || recovers || kinds.contains(FaultKind.CHANGE_REPLICAS) || encodes;
         Options.Cluster shape = drawn.cluster();
         Options options =
                 drawn.on(
@@ -57,7 +62,9 @@ final class Combination {
                                         shape.groups()))
                         .under(load(drawn.load(), recovers))
                         .with(drawn.faults().with(kinds))
-                        .with(new Options.Operation(firstFormat, hasControlLoop, recovers));
+                        .with(
+                                new Options.Operation(
+                                        firstFormat, hasControlLoop, recovers, encodes));
         if (kinds.contains(FaultKind.SLOW_DISK)) {
             options = options.withFaultsFor(SLOW_DISK_FAULT_NANOS);
         }

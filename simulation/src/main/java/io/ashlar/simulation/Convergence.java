@@ -58,7 +58,9 @@ public final class Convergence {
                 }
             }
         }
-        if (!PoolMoves.inProgress(newest).isEmpty() || hasDeletedGroups(newest)) {
+        if (!PoolMoves.inProgress(newest).isEmpty()
+                || hasDeletedGroups(newest)
+                || !cluster.stripes().isSettled()) {
             return false;
         }
         for (SimNode node : cluster.simNodes()) {
@@ -305,7 +307,7 @@ public final class Convergence {
                 }
             }
         }
-        return "";
+        return cluster.stripes().unreclaimed();
     }
 
     private static boolean hasForeign(ControlState newest, int pool, Set<ChunkId> chunks) {
@@ -351,6 +353,7 @@ public final class Convergence {
         StringBuilder text = new StringBuilder();
         ControlState newest = cluster.log().newest();
         newest.placementGroups().values().forEach(g -> text.append("\n  ").append(g));
+        newest.pools().values().forEach(pool -> text.append("\n  ").append(pool));
         newest.volumes().values().forEach(v -> text.append("\n  ").append(v));
         for (SimNode node : cluster.simNodes()) {
             SimNode.Life life = node.life();

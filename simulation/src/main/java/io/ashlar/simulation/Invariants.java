@@ -1,6 +1,5 @@
 package io.ashlar.simulation;
 
-import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.common.BlockRange;
@@ -19,6 +18,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ScrubStatus;
+import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.split.Layout;
 import io.ashlar.simulation.check.Operation;
 import io.ashlar.simulation.check.Violation;
@@ -71,6 +71,7 @@ final class Invariants implements SimDisk.Observer {
     @Override
     public void applied(SimDisk disk, List<StoreOp> batch) {
         for (StoreOp op : batch) {
+            cluster.stripes().onOp(disk, op);
             Log log = new Log(disk.id(), op.pg());
             switch (op) {
                 case StoreOp.Append append -> {
@@ -118,7 +119,7 @@ final class Invariants implements SimDisk.Observer {
     @Override
     public boolean isChild(PgId pg) {
         Pool pool = cluster.log().newest().pools().get(pg.pool());
-        return pool != null && pg.index() >= pool.striping().initial();
+        return pool != null && pg.index() >= pool.striping().initial() && !Fragment.isHome(pg);
     }
 
     private void onDropped(SimDisk disk, Log log) {
@@ -151,7 +152,8 @@ final class Invariants implements SimDisk.Observer {
      * its abort completed. It takes effect when the primary of the newest configuration applies it.
      */
     private void checkInTime(SimDisk disk, StoreOp.Append append) {
-        if (append.entry().kind() != LogEntry.Kind.WRITE) {
+        if (append.entry().kind() != LogEntry.Kind.WRITE
+                || append.entry().range().chunk().isStripeMap()) {
             return;
         }
         PgConfig config = cluster.log().newest().placementGroups().get(append.pg());
@@ -357,12 +359,12 @@ final class Invariants implements SimDisk.Observer {
                 && cluster.simNode(member.node()).record().bootId().equals(member.bootId());
     }
 
-    private static long value(
-            SimDisk disk, PgId pg, VolumeRecord volume, Region region, boolean stable) {
+    private long value(SimDisk disk, PgId pg, VolumeRecord volume, Region region, boolean stable) {
         BlockRange range = blocks(volume.chunk(region.chunk()), region);
         List<LayerSpan> layers = volume.layers().layers(volume.id());
-        Blocks blocks = stable ? disk.onDisk(pg, layers, range) : disk.inCache(pg, layers, range);
-        return region.value(blocks.data(), region.offset() - range.first() * Sizes.BLOCK_BYTES);
+        return region.value(
+                cluster.stripes().read(disk, pg, layers, range, stable),
+                region.offset() - range.first() * Sizes.BLOCK_BYTES);
     }
 
     private static @Nullable PgConfig config(ControlState state, Region region) {
@@ -455,6 +457,7 @@ final class Invariants implements SimDisk.Observer {
 
     /** After a scrub, a block that is still corrupt must be corrupt on all members. */
     void checkScrubbed() {
+        cluster.stripes().checkScrubbed();
         for (PgConfig config : cluster.log().newest().placementGroups().values()) {
             Map<ChunkId, Set<Integer>> expected = null;
             for (Member member : config.members().values()) {

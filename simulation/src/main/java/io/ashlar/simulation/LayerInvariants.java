@@ -1,10 +1,10 @@
 package io.ashlar.simulation;
 
-import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
@@ -61,9 +61,9 @@ final class LayerInvariants {
         if (disk == null || disk.hasFailed() || disk.isLost(pg, all, range)) {
             return;
         }
-        Blocks shown = disk.onDisk(pg, all, range);
-        Blocks own = disk.onDisk(pg, now.layers().layers(now.id()), range);
-        if (shown.data().crc32c(0, Sizes.BLOCK_BYTES) != own.data().crc32c(0, Sizes.BLOCK_BYTES)) {
+        Payload shown = cluster.stripes().read(disk, pg, all, range, true);
+        if (!shown.equals(
+                cluster.stripes().read(disk, pg, now.layers().layers(now.id()), range, true))) {
             throw new Violation(
                     "layers",
                     member.process()

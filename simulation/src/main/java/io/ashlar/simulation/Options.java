@@ -70,9 +70,12 @@ public record Options(
      * @param firstFormat the format version of the nodes' first build
      * @param hasControlLoop whether a control loop runs; otherwise only faults change the targets
      * @param recovers whether the cluster is recovered during the faults
+     * @param encodes whether pools get erasure codes, which needs the control loop
      */
-    public record Operation(int firstFormat, boolean hasControlLoop, boolean recovers) {
-        static final Operation PLAIN = new Operation(FormatVersion.NEWEST.number(), false, false);
+    public record Operation(
+            int firstFormat, boolean hasControlLoop, boolean recovers, boolean encodes) {
+        static final Operation PLAIN =
+                new Operation(FormatVersion.NEWEST.number(), false, false, false);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ashlar.simulation;
 
+import io.ashlar.common.FormatVersion;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.simulation.faults.FaultInjector;
 import io.ashlar.simulation.faults.FaultKind;
@@ -11,6 +12,7 @@ import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
@@ -481,7 +483,52 @@ public enum Scenario {
                                     100 * SimWorld.MILLI,
                                     SimDisk.Flaw.NONE))),
     /** Flattens of clones whose writes are acknowledged before their fsync. */
-    CACHED_FLATTENS(drawn -> flattens(drawn, FaultKind.POWER_CUT_OF_ALL).withCaches());
+    CACHED_FLATTENS(drawn -> flattens(drawn, FaultKind.POWER_CUT_OF_ALL).withCaches()),
+    /** Erasure codes on up to six nodes, under the random faults of {@link #ANYTHING}. */
+    STRIPES(drawn ->
+            encoding(
+                    drawn,
+                    List.of(3, 4, 5, 6).get((int) (drawn.faultNanos() / SimWorld.MILLI % 4)),
+                    drawn.faults())),
+    /** Stripes that are written, rewritten and read on slow disks, with few other faults. */
+    SLOW_STRIPES(drawn ->
+            encoding(
+                            drawn,
+                            4,
+                            FaultInjector.Settings.of(
+                                    4 * SimWorld.SECOND,
+                                    SimWorld.SECOND,
+                                    FaultKind.PREFER_ANOTHER,
+                                    FaultKind.SCRUB))
+                    .with(disksThatTakeTheirTime())),
+    /** Encoding primaries that are deposed without notice, or die with their last entries. */
+    STRANDED_STRIPES(drawn ->
+            encoding(
+                    drawn,
+                    5,
+                    FaultInjector.Settings.of(
+                            1_500 * SimWorld.MILLI,
+                            4 * SimWorld.SECOND,
+                            FaultKind.STRAND_PRIMARY,
+                            FaultKind.ISOLATE_PRIMARY_BLIND,
+                            FaultKind.HAND_OVER_BLIND,
+                            FaultKind.FREEZE_VIEW,
+                            FaultKind.RESTART_AT_ONCE,
+                            FaultKind.POWER_CUT))),
+    /** Fragments that move for drains and lost disks, and rot, while groups split and views lag. */
+    MOVED_STRIPES(drawn ->
+            encoding(
+                    drawn,
+                    6,
+                    FaultInjector.Settings.of(
+                            2 * SimWorld.SECOND,
+                            6 * SimWorld.SECOND,
+                            FaultKind.DRAIN,
+                            FaultKind.REPLACE_DISK,
+                            FaultKind.FLIP_BITS,
+                            FaultKind.KILL,
+                            FaultKind.FREEZE_VIEW,
+                            FaultKind.SPLIT_BESIDE_BLIND_NODE)));
 
     /** One in this many random runs has the reservation workload. */
     private static final int RUNS_PER_RIVALRY = 4;
@@ -557,6 +604,15 @@ public enum Scenario {
         EnumSet<FaultKind> kinds = EnumSet.of(FaultKind.SPLIT, FaultKind.SPLIT_BESIDE_BLIND_NODE);
         kinds.addAll(drawn.faults().kinds());
         return drawn.under(drawn.load().ofChunks(4)).with(drawn.faults().with(kinds));
+    }
+
+    /** The clone workload and snapshots provide frozen layers, which the hosts keep overwriting. */
+    private static Options encoding(Options drawn, int nodes, FaultInjector.Settings faults) {
+        return drawn.on(nodes, 3, 1, 2)
+                .under(drawn.load().grafted().photographed())
+                .with(faults)
+                .with(new Options.Operation(FormatVersion.NEWEST.number(), true, false, true))
+                .withFaultsFor(2 * drawn.faultNanos());
     }
 
     private static Options flattens(Options drawn, FaultKind fault) {

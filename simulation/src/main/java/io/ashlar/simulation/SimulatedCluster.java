@@ -75,6 +75,7 @@ public final class SimulatedCluster
     private final SimNetwork network;
     private final SimControlLog log;
     private final Invariants invariants = new Invariants(this);
+    private final StripeInvariants stripes = new StripeInvariants(this);
     private final FenceInvariants fences = new FenceInvariants(this);
     private final Ledger ledger = new Ledger(invariants::onWriteDone, this::regroup);
     private final FaultInjector faults;
@@ -90,6 +91,7 @@ public final class SimulatedCluster
     private @Nullable SnapshotWorkload photographer;
     private @Nullable CloneWorkload grafter;
     private @Nullable PoolChanger poolChanger;
+    private @Nullable CodeChanger codeChanger;
     private final Replanner replanner;
     private final TreeMap<PgId, PgConfig> formerConfigs = new TreeMap<>();
     private final Convergence convergence = new Convergence(this);
@@ -125,6 +127,7 @@ public final class SimulatedCluster
         log.observe(invariants::onState);
         log.observe(new JobInvariants()::onState);
         log.observe(new LayerInvariants(this, log.newest())::onState);
+        log.observe(stripes::onState);
         log.observe(fences::onState);
         network.observe((from, to, message) -> {
             upgrades.check(from, message);
@@ -175,6 +178,10 @@ public final class SimulatedCluster
         if (options.load().changesPools()) {
             poolChanger = new PoolChanger(world, this::movableVolumes, log::newest, log::applyNow);
             poolChanger.start();
+        }
+        if (options.operation().encodes()) {
+            codeChanger = new CodeChanger(this);
+            codeChanger.start();
         }
         if (options.limited() && !hosts.isEmpty()) {
             limit();
@@ -335,7 +342,10 @@ public final class SimulatedCluster
      * recovery opened a layer; they would otherwise take up to an hour.
      */
     void freezeForAMoment() {
-        if (options.load().changesPools() || options.cached() || options.operation().recovers()) {
+        if (options.load().changesPools()
+                || options.cached()
+                || options.operation().recovers()
+                || (options.operation().encodes() && !hosts.isEmpty())) {
             freezeForAMoment(volumes);
         }
     }
@@ -528,6 +538,10 @@ public final class SimulatedCluster
 
     public List<Region> regions() {
         return regions;
+    }
+
+    StripeInvariants stripes() {
+        return stripes;
     }
 
     Invariants invariants() {
@@ -896,6 +910,9 @@ public final class SimulatedCluster
         world.trace("--- everything heals");
         if (poolChanger != null) {
             poolChanger.stop(!hosts.isEmpty());
+        }
+        if (codeChanger != null) {
+            codeChanger.stop();
         }
         network.healAll();
         replanner.calmDown();

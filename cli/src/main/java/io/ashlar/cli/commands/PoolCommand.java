@@ -57,8 +57,8 @@ public final class PoolCommand {
     @Command(
             name = "set",
             description = {
-                "Change a pool's compression, replicas or number of placement groups, online.",
-                "Compression applies to future writes; existing data stays readable. Replicas are added or removed in the background."
+                "Change a pool's compression, replicas, erasure code or number of placement groups, online.",
+                "Compression applies to future writes; existing data stays readable. Replicas are added or removed, and data is encoded or decoded, in the background."
             })
     void set(
             @Mixin Connection connection,
@@ -75,11 +75,37 @@ public final class PoolCommand {
                             paramLabel = "N",
                             description =
                                     "Split into this many placement groups, a power of two. This cannot be undone, and happens automatically as the cluster grows.")
-                    @Nullable Integer groups) {
-        var settings = new Schemas.PoolSettings(compression, groups, replicas, inSyncMin);
-        if (settings.equals(new Schemas.PoolSettings(null, null, null, null))) {
+                    @Nullable Integer groups,
+            @Option(
+                            names = "--code",
+                            paramLabel = "4+2|2+2|2+1|none",
+                            description =
+                                    "Erasure-code cold data, with so many data and parity fragments, each in its own failure domain. 'none' decodes it.")
+                    @Nullable String code,
+            @Option(
+                            names = "--cold-after",
+                            paramLabel = "TIME",
+                            description =
+                                    "How long data must be unchanged before it is encoded; at first 1h.")
+                    @Nullable String coldAfter,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Accept a code and replicas that survive different numbers of failures.")
+                    boolean force) {
+        var settings =
+                new Schemas.PoolSettings(
+                        compression,
+                        groups,
+                        replicas,
+                        inSyncMin,
+                        code,
+                        coldAfter == null ? null : connection.seconds(coldAfter),
+                        force ? Boolean.TRUE : null);
+        if (settings.equals(
+                new Schemas.PoolSettings(null, null, null, null, null, null, settings.force()))) {
             throw CliException.usage(
-                    "nothing to change; give --compression, --replicas, --in-sync-min or --groups");
+                    "nothing to change; give --compression, --replicas, --in-sync-min, --groups, --code or --cold-after");
         }
         String path = PATH + "/" + ClusterClient.segment(name);
         int present = replicas == null ? 0 : connection.client().get(path).path("replicas").asInt();

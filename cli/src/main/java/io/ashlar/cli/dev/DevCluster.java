@@ -59,9 +59,11 @@ final class DevCluster {
             int devices,
             String deviceSize)
             throws IOException {
+        int voters = Math.min(5, nodes % 2 == 0 ? nodes - 1 : nodes);
         if (DevSettings.exist(directory)) {
             DevSettings settings = DevSettings.read(directory);
-            if (settings.nodes() == nodes
+            if (settings.nodes() == voters
+                    && settings.total() >= nodes
                     && settings.address().equals(address)
                     && settings.portOffset() == portOffset
                     && settings.devices() == devices
@@ -90,8 +92,8 @@ final class DevCluster {
                 new DevSettings(
                         DevSettings.VERSION,
                         UUID.randomUUID(),
-                        nodes,
-                        0,
+                        voters,
+                        nodes - voters,
                         address,
                         portOffset,
                         devices,
@@ -140,8 +142,15 @@ final class DevCluster {
         security.enable();
     }
 
-    void start(String heap, List<String> jvmOptions) throws IOException {
+    /**
+     * In a new cluster, the nodes that do not vote wait for the others, from which they get their
+     * certificates.
+     */
+    void start(String heap, List<String> jvmOptions, int seconds) throws IOException {
         for (DevNode node : nodes()) {
+            if (node.number() == settings.nodes() + 1 && !isFounded()) {
+                awaitUp(node(1), true, seconds);
+            }
             start(node, heap, jvmOptions);
         }
     }
@@ -174,7 +183,7 @@ final class DevCluster {
                             + " ports: 'ashlar dev --port-offset 100' with a --dir of its own");
         }
         security.join(node.number());
-        node.prepare(!isFounded());
+        node.prepare(!isFounded() && node.number() <= settings.nodes());
         node.start(heap, jvmOptions);
     }
 
@@ -372,7 +381,7 @@ final class DevCluster {
         client().change(
                         "PUT",
                         "/v1/pools/default/settings",
-                        new Schemas.PoolSettings(compression, null, null, null));
+                        new Schemas.PoolSettings(compression, null, null, null, null, null, null));
     }
 
     /** Creates the volume {@code demo} if it is missing. */

@@ -76,7 +76,7 @@ public final class DevCommand implements Runnable {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "1, 3 or 5; default: ${DEFAULT-VALUE}.")
+            description = "1, or 3 to 9, of which 3 or 5 vote; default: ${DEFAULT-VALUE}.")
     private int nodes = 3;
 
     @Option(
@@ -182,7 +182,7 @@ public final class DevCommand implements Runnable {
             if (!detach) {
                 stopAtExit(directory, out);
             }
-            cluster.start(heap, jvmOptions);
+            cluster.start(heap, jvmOptions, timeoutSeconds);
             cluster.awaitHealthy(timeoutSeconds);
             if (!cluster.isFounded()) {
                 if (!compression.equals(UNCOMPRESSED)) { // the default
@@ -210,8 +210,8 @@ public final class DevCommand implements Runnable {
     }
 
     private void checkOptions() {
-        if (nodes != 1 && nodes != 3 && nodes != 5) {
-            throw usage("--nodes " + nodes + ": give 1, 3 or 5");
+        if (nodes < 1 || nodes == 2 || nodes > 9) {
+            throw usage("--nodes " + nodes + ": give 1, or 3 to 9");
         }
         if (portOffset < 0 || portOffset > 65535 - DevSettings.NVME_DISCOVERY_PORT) {
             throw usage("--port-offset " + portOffset + ": no port may be above 65535");

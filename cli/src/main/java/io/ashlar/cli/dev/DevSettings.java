@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param version of this format
  * @param cluster its id
  * @param nodes the 1, 3 or 5 initial nodes, which vote
- * @param added the number of nodes added later
+ * @param added the number of further nodes
  * @param address of the first node; the others have consecutive ones
  * @param portOffset added to every standard port
  * @param devices per node

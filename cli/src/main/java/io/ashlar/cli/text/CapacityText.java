@@ -2,7 +2,9 @@ package io.ashlar.cli.text;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.common.ByteSize;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** Formats the capacity report. */
@@ -47,11 +49,32 @@ public final class CapacityText {
                     size(domain.promisedBytes()),
                     size(domain.leftBytes()));
         }
-        text.append('\n').append(pools.render()).append('\n').append(domains.render());
+        text.append('\n')
+                .append(pools.render())
+                .append(encoded(capacity.pools()))
+                .append('\n')
+                .append(domains.render());
         if (capacity.loss() != null) {
             text.append('\n').append(loss(capacity.loss()));
         }
         return text.toString();
+    }
+
+    /** Empty if no pool has stripes. */
+    private static String encoded(List<Schemas.PoolCapacity> pools) {
+        Table table = new Table("POOL", "REPLICATED ABOUT", "ENCODED", "DEAD", "IN FRAGMENTS OF");
+        for (Schemas.PoolCapacity pool : pools) {
+            Schemas.EncodedSpace space = pool.encoded();
+            if (space != null) {
+                table.row(
+                        pool.name(),
+                        size(Objects.requireNonNullElse(pool.replicatedBytes(), 0L)),
+                        size(space.liveBytes()),
+                        size(space.deadBytes()),
+                        size(space.fragmentBytes()));
+            }
+        }
+        return pools.stream().anyMatch(pool -> pool.encoded() != null) ? "\n" + table.render() : "";
     }
 
     private static String filling(Schemas.Filling filling) {

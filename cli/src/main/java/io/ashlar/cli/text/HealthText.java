@@ -4,6 +4,7 @@ import io.ashlar.api.Schemas.Condition;
 import io.ashlar.api.Schemas.HealthReport;
 import io.ashlar.api.Schemas.Mute;
 import java.util.List;
+import java.util.Map;
 
 /** A health report as text. The first line is a summary, for monitoring systems that show one. */
 public final class HealthText {
@@ -18,12 +19,23 @@ public final class HealthText {
                         .toList();
         StringBuilder text = new StringBuilder(report.status());
         text.append(codes.isEmpty() ? "" : ": " + String.join(", ", codes)).append('\n');
+        Map<String, Integer> survived = report.failuresSurvived();
+        if (survived != null) {
+            survived.forEach((pool, count) -> text.append(failures(pool, count)));
+        }
         report.conditions().forEach(condition -> text.append('\n').append(condition(condition)));
         if (!report.mutes().isEmpty()) {
             text.append('\n');
             report.mutes().forEach(mute -> text.append(mute(mute)));
         }
         return text.toString();
+    }
+
+    private static String failures(String pool, int count) {
+        return count < 0
+                ? "pool %s has unavailable data\n".formatted(pool)
+                : "pool %s survives %s more %s\n"
+                        .formatted(pool, count, count == 1 ? "failure" : "failures");
     }
 
     private static String condition(Condition condition) {

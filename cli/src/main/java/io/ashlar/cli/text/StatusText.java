@@ -1,6 +1,7 @@
 package io.ashlar.cli.text;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.common.ByteSize;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -282,7 +283,9 @@ public final class StatusText {
         if (coming > 0) {
             text.append("to come      ").append(coming).append(" groups\n");
         }
-        boolean isEmpty = node.replicas() + node.planned() + node.volumes() == 0;
+        boolean isEmpty =
+                node.replicas() + node.planned() + node.volumes() == 0
+                        && !Boolean.TRUE.equals(node.fragments());
         if (node.adminState().equals("DRAINING") && isEmpty && node.voter()) {
             text.append("to go        its Raft vote; keep it running until the vote has moved\n");
         } else if (node.adminState().equals("DRAINING") && isEmpty) {
@@ -292,7 +295,10 @@ public final class StatusText {
                     .append(node.replicas())
                     .append(" groups, ")
                     .append(node.volumes())
-                    .append(" volumes, ")
+                    .append(
+                            Boolean.TRUE.equals(node.fragments())
+                                    ? " volumes, fragments, "
+                                    : " volumes, ")
                     .append(size(node.devices(), true))
                     .append(" still on its devices\n");
         } else if (node.leaving() > 0) {
@@ -314,7 +320,10 @@ public final class StatusText {
         }
         if (Boolean.TRUE.equals(device.draining())) {
             Integer left = device.replicas();
-            return left == null || left == 0 ? "drained" : "draining, " + left + " replicas left";
+            if (left != null && left > 0) {
+                return "draining, " + left + " replicas left";
+            }
+            return Boolean.TRUE.equals(device.fragments()) ? "draining, fragments left" : "drained";
         }
         Long former = device.formerLayoutBytes();
         return (!writable
@@ -490,7 +499,26 @@ public final class StatusText {
                     pool.volumes(),
                     VolumeText.qos(pool.qos()));
         }
-        return table.render();
+        return table.render()
+                + pools.stream().map(StatusText::coding).collect(Collectors.joining());
+    }
+
+    private static String coding(Schemas.Pool pool) {
+        Schemas.PoolCoding coding = pool.coding();
+        if (coding == null) {
+            return "";
+        }
+        return "pool "
+                + pool.name()
+                + (coding.code() == null
+                        ? " is being decoded"
+                        : " encodes data as %s when it is unchanged for %s"
+                                .formatted(coding.code(), TimeSpan.format(coding.coldSeconds())))
+                + (coding.groupsLeft() == 0
+                        ? ""
+                        : "; %s of %s groups have yet to adapt their stripes"
+                                .formatted(coding.groupsLeft(), pool.placementGroups()))
+                + "\n";
     }
 
     public static String hosts(List<Schemas.Host> hosts) {

@@ -71,7 +71,7 @@ class DevClusterTest {
     void anotherClusterOnItsAddressesIsNotTakenForItsOwn() throws IOException {
         DevCluster cluster = make(offset);
         assertThat(cluster.status()).isNull();
-        assertThatThrownBy(() -> cluster.start("64m", List.of()))
+        assertThatThrownBy(() -> cluster.start("64m", List.of(), 1))
                 .isInstanceOf(CliException.class)
                 .hasMessageContaining("another cluster, " + answering)
                 .hasMessageContaining("--port-offset");

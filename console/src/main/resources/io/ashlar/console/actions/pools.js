@@ -55,9 +55,15 @@ export function createPool() {
 /** @param {Pool} pool */
 export function editPool(pool) {
   const minimum = pool.inSyncMinWanted ?? pool.inSyncMin;
+  const code = pool.coding?.code ?? "none";
+  const codes = ["none", "4+2", "2+2", "2+1"].map((value) => ({ value }));
   openForm({
     title: `Edit pool ${pool.name}`,
-    content: [poolFields({ ...pool, inSyncMin: minimum }), checkboxField("Allow less redundancy", "mayReduce")],
+    content: [
+      poolFields({ ...pool, inSyncMin: minimum }),
+      selectField("Erasure code for cold data", "code", codes, code),
+      checkboxField("Allow less redundancy", "mayReduce"),
+    ],
     submit: "Save",
     change: (values) => {
       const { replicas, inSyncMin, placementGroups, compression } = poolSettings(values);
@@ -73,6 +79,8 @@ export function editPool(pool) {
         compression,
         ...((replicas !== pool.replicas || inSyncMin !== minimum) && { replicas, inSyncMin }),
         ...(placementGroups !== pool.placementGroups && { placementGroups }),
+        ...(values.code !== code && { code: values.code }),
+        ...(values.code !== "none" && values.mayReduce && { force: true }),
       };
       return { method: "PUT", url: path`/v1/pools/${pool.name}/settings`, body };
     },

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /** Runs all checks, and applies the mutes. The result feeds status, the API and the metrics. */
@@ -47,14 +48,19 @@ public final class HealthChecks {
                         .map(Condition::severity)
                         .findFirst()
                         .orElse(OK);
+        SortedMap<String, Integer> survived = CodingChecks.failuresSurvived(survey);
         return new HealthReport(
-                status, conditions, mutes.stream().map(HealthChecks::view).toList());
+                status,
+                conditions,
+                mutes.stream().map(HealthChecks::view).toList(),
+                survived.isEmpty() ? null : survived);
     }
 
     private static Set<Condition> check(ClusterSurvey survey) {
         Set<Condition> found = new LinkedHashSet<>(); // several nodes may report the same one
         Consumer<Condition> raise = found::add;
         AvailabilityChecks.run(survey, raise);
+        CodingChecks.run(survey, raise);
         NodeChecks.run(survey, raise);
         JoinChecks.run(survey, raise);
         LinkChecks.run(survey, raise);

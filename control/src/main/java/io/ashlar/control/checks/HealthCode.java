@@ -16,6 +16,11 @@ public enum HealthCode {
     NOT_FOUNDED(CRITICAL, "No volume can be created."),
     GROUPS_UNAVAILABLE(CRITICAL, "I/O to these placement groups waits, and then fails."),
     GROUPS_DEGRADED(WARNING, "Volumes are available, with fewer replicas than the pool asks for."),
+    FRAGMENTS_UNAVAILABLE(CRITICAL, "Reads of some erasure-coded data wait, and then fail."),
+    FRAGMENTS_DEGRADED(
+            WARNING, "Erasure-coded data is available, with less redundancy and slower reads."),
+    ENCODING_BLOCKED(
+            WARNING, "No data is encoded or decoded, and lost fragments may stay missing."),
     QUORUM_AT_RISK(WARNING, "If one more voter fails, nothing can change or fail over."),
     NODE_DOWN(WARNING, "Hosts lose their paths to it, and its replicas fall behind."),
     NODE_STALLED(WARNING, "Other nodes take over its volumes and placement groups."),

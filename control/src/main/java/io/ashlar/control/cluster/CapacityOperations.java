@@ -9,6 +9,7 @@ import io.ashlar.control.core.Growth;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Peers;
+import io.ashlar.control.views.CodingViews;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
@@ -68,7 +69,8 @@ public final class CapacityOperations {
                 growth.isKnown() ? growth.bytesPerDay() : null,
                 growth.samples(),
                 growth.seconds(),
-                availableByDevice);
+                availableByDevice,
+                CodingViews.of(local.encodedSpace()));
     }
 
     private SortedMap<Integer, Long> blocks(ChunkDevice device) {

@@ -2,7 +2,10 @@ package io.ashlar.control.cluster;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.LocalCapacity;
+import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.Sizes;
+import io.ashlar.control.views.CodingViews;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
@@ -73,13 +76,21 @@ final class CapacityViews {
             long ours = node.blocks().getOrDefault(pool.id(), 0L);
             used += all == 0 ? 0 : (double) node.usedBytes() * ours / all;
         }
+        long blocks =
+                answers.values().stream()
+                        .mapToLong(node -> node.blocks().getOrDefault(pool.id(), 0L))
+                        .sum();
+        Schemas.EncodedSpace encoded =
+                CodingViews.sum(pool, answers.values(), LocalCapacity::encoded);
         return new Schemas.PoolCapacity(
                 pool.name(),
                 pool.replicas(),
                 Math.round(used),
                 provisioned(pool, _ -> true),
                 provisioned(pool, VolumeRecord::isInTrash),
-                left(pool));
+                left(pool),
+                Math.max(0, blocks * Sizes.BLOCK_BYTES - encoded.fragmentBytes()) / pool.replicas(),
+                pool.coding().isActive() ? encoded : null);
     }
 
     /**
@@ -223,6 +234,13 @@ final class CapacityViews {
                                 + domains
                                 + " failure domains would be left; add a node to have them"
                                 + " rebuilt");
+            }
+            int width = pool.coding().code().map(ErasureCode::width).orElse(0);
+            if (width > domains) {
+                isRemade = false;
+                problems.add(
+                        "the code of pool %s needs %s failure domains, and %s would be left; add a node to have its fragments rebuilt"
+                                .formatted(pool.name(), width, domains));
             }
         }
         long capacity = sum(node -> !node.equals(lost), LocalCapacity::capacityBytes);

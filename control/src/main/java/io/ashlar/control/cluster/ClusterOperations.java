@@ -15,6 +15,7 @@ import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Peers;
 import io.ashlar.control.views.ClusterViews;
+import io.ashlar.control.views.CodingViews;
 import io.ashlar.control.views.CopyingViews;
 import io.ashlar.control.views.HealthRules;
 import io.ashlar.control.views.JobViews;
@@ -137,7 +138,8 @@ public final class ClusterOperations {
                 local.conditions(),
                 control.env().millis(),
                 local.canVote(),
-                local.copying().orElse(null));
+                local.copying().orElse(null),
+                CodingViews.of(local.encodedSpace()));
     }
 
     private Schemas.Device device(LocalDevice device, ControlState state) {
@@ -165,7 +167,8 @@ public final class ClusterOperations {
                 device.device().map(ChunkDevice::formerBytes).orElse(null),
                 space == null ? null : space.sizeBytes(),
                 (int) replicas,
-                node != null && node.isDraining(device.id()));
+                node != null && node.isDraining(device.id()),
+                CodingViews.anyPool(state, coding -> coding.holders().containsKey(device.id())));
     }
 
     /** The status as the caller's project may see it. */

@@ -14,6 +14,8 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.metadata.state.ControlState;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +76,7 @@ public final class DeviceOperations {
         }
         if (!Boolean.TRUE.equals(request.force())) {
             checkNotLastCopy(state, record.id(), id);
+            checkFragments(state, id);
         }
         if (ChangeRequest.isCurrentDryRun()) {
             return Optional.empty(); // the new device has no id yet
@@ -110,6 +113,25 @@ public final class DeviceOperations {
                                     ", ", only.subList(0, Math.min(GROUPS_NAMED, only.size())))
                             + more,
                     "recover its data, or pass --force to discard it");
+        }
+    }
+
+    /**
+     * With more failed devices than a code survives, any of them may be the way back to the data.
+     */
+    private static void checkFragments(ControlState state, DeviceId device) {
+        for (Pool pool : state.pools().values()) {
+            PoolCoding coding = pool.coding();
+            if (coding.holders().containsKey(device)
+                    && coding.missingDomains(state.nodes(), (_, other) -> !other.equals(device))
+                                    .size()
+                            > coding.parityMin()) {
+                throw ControlException.conflict(
+                        "last_copy",
+                        "device %s has fragments of pool %s that cannot be rebuilt, since other devices are lost too"
+                                .formatted(device, pool.name()),
+                        "recover its data, or pass --force to discard it");
+            }
         }
     }
 

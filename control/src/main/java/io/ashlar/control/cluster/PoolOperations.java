@@ -90,10 +90,11 @@ public final class PoolOperations {
     public Schemas.Pool set(String name, Schemas.PoolSettings wanted) {
         Optional<Compression> compression =
                 Optional.ofNullable(wanted.compression()).map(PoolOperations::compression);
-        if (wanted.equals(new Schemas.PoolSettings(null, null, null, null))) {
+        if (wanted.equals(
+                new Schemas.PoolSettings(null, null, null, null, null, null, wanted.force()))) {
             throw ControlException.invalid(
                     "no setting is given",
-                    "give 'compression', 'replicas', 'inSyncMin' or 'placementGroups'");
+                    "give 'compression', 'replicas', 'inSyncMin', 'placementGroups', 'code' or 'coldSeconds'");
         }
         ControlState state = control.current();
         Schemas.Pool pool = named(state, name);
@@ -116,6 +117,9 @@ public final class PoolOperations {
         }
         compression.ifPresent(
                 each -> commands.add(new ClusterCommand.CompressPool(pool.id(), each)));
+        CodingSettings.command(
+                        Objects.requireNonNull(state.pools().get(pool.id())), wanted, capacity)
+                .ifPresent(commands::add);
         // A command that would be refused goes first, so that nothing is changed.
         commands.stream()
                 .sorted(Comparator.comparing(command -> isApplicable(state, command)))
@@ -131,7 +135,10 @@ public final class PoolOperations {
     /** Copies that fill the disks would stop the writes of all pools. */
     static void checkSpace(Schemas.Capacity capacity, String name, int replicas) {
         for (Schemas.PoolCapacity pool : capacity.pools()) {
-            long needed = pool.usedBytes() / pool.replicas() * (replicas - pool.replicas());
+            long replicated =
+                    pool.usedBytes()
+                            - (pool.encoded() == null ? 0 : pool.encoded().fragmentBytes());
+            long needed = replicated / pool.replicas() * (replicas - pool.replicas());
             long free = pool.leftBytes() * pool.replicas();
             if (pool.name().equals(name) && needed > free) {
                 throw ControlException.conflict(

@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ public final class StopCheckOperations {
         checkQuorum(Quorum.of(survey), stopped).ifPresent(obstacles::add);
         for (Pool pool : state.pools().values()) {
             checkPool(state, pool, health, stopped).ifPresent(obstacles::add);
+            checkFragments(pool, health, stopped).ifPresent(obstacles::add);
         }
         return new Schemas.StopCheck(obstacles.isEmpty(), List.copyOf(stopped), obstacles);
     }
@@ -115,6 +117,24 @@ public final class StopCheckOperations {
                         "pool %s: %s of %s placement groups would have fewer than %s replicas in sync"
                                 .formatted(pool.name(), lost, pool.pgCount(), pool.inSyncMin()),
                         remedy));
+    }
+
+    private static Optional<StopObstacle> checkFragments(
+            Pool pool, HealthRules health, Set<Integer> stopped) {
+        SortedSet<String> missing = health.missingDomains(pool, stopped);
+        if (missing.size() <= pool.coding().parityMin()
+                || stopped.stream().noneMatch(id -> pool.coding().holdsOn(new NodeId(id)))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new StopObstacle(
+                        HealthCode.FRAGMENTS_UNAVAILABLE.name(),
+                        "pool %s: fragments would be missing in failure domains %s, and its code survives %s"
+                                .formatted(
+                                        pool.name(),
+                                        String.join(", ", missing),
+                                        pool.coding().parityMin()),
+                        "stop fewer nodes at a time, or wait until the missing fragments are back or rebuilt"));
     }
 
     private static Set<Integer> ids(Collection<NodeId> nodes) {

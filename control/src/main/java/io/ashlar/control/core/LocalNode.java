@@ -9,6 +9,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.StageTimes;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.EncodedSpace;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.transport.LinkStatus;
 import io.ashlar.volume.AssociationId;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /** The control plane's access to the node that it runs in. Thread-safe. */
@@ -85,6 +87,9 @@ public interface LocalNode {
 
     /** Scrub status of the groups of which this node is primary. */
     List<ScrubStatus> scrubs();
+
+    /** The stripes of the groups of which this node is primary, by pool. */
+    SortedMap<Integer, EncodedSpace> encodedSpace();
 
     /** Volume moves and their fence certificates. */
     VolumeMoves moves();

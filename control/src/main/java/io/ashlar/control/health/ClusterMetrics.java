@@ -1,11 +1,14 @@
 package io.ashlar.control.health;
 
+import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.api.Schemas.HealthReport;
 import io.ashlar.api.Schemas.Job;
 import io.ashlar.control.checks.ClusterSurvey;
+import io.ashlar.control.checks.CodingChecks;
 import io.ashlar.control.checks.HealthChecks;
 import io.ashlar.control.checks.Severity;
+import io.ashlar.control.views.CodingViews;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
@@ -33,6 +36,7 @@ public final class ClusterMetrics {
         metrics.nodes();
         metrics.groups();
         metrics.pools();
+        metrics.coding();
         metrics.jobs();
         return metrics.text.toString();
     }
@@ -81,6 +85,32 @@ public final class ClusterMetrics {
                 "ashlar_pool_snapshots",
                 "snapshots of these volumes",
                 volume -> volume.layers().snapshots().size());
+    }
+
+    private void coding() {
+        List<Pool> pools =
+                survey.state().pools().values().stream()
+                        .filter(pool -> pool.coding().isActive())
+                        .toList();
+        text.gauge(
+                "ashlar_pool_encoded_bytes",
+                "live and dead data in stripes, and all their fragments");
+        for (Pool pool : pools) {
+            Schemas.EncodedSpace space =
+                    CodingViews.sum(pool, survey.answers().values(), Schemas.Local::encoded);
+            text.sample(space.liveBytes(), "pool", pool.name(), "kind", "live");
+            text.sample(space.deadBytes(), "pool", pool.name(), "kind", "dead");
+            text.sample(space.fragmentBytes(), "pool", pool.name(), "kind", "fragments");
+        }
+        text.gauge(
+                "ashlar_pool_coding_groups_left",
+                "placement groups that have yet to adapt their stripes");
+        pools.forEach(pool -> text.sample(pool.coding().left().size(), "pool", pool.name()));
+        text.gauge(
+                "ashlar_pool_failures_survived",
+                "failure domains that an erasure-coded pool may still lose");
+        CodingChecks.failuresSurvived(survey)
+                .forEach((pool, count) -> text.sample(count, "pool", pool));
     }
 
     private void sumPerPool(String name, String help, ToLongFunction<VolumeRecord> value) {

@@ -128,7 +128,8 @@ public final class ClusterViews {
                 obstacle(node),
                 devices,
                 up && answer != null ? answer.links() : null,
-                UpgradeViews.build(state, node.id()));
+                UpgradeViews.build(state, node.id()),
+                CodingViews.anyPool(state, coding -> coding.holdsOn(node.id())));
     }
 
     private @Nullable String obstacle(NodeRecord node) {
@@ -141,7 +142,7 @@ public final class ClusterViews {
 
     private static Schemas.Device unknown(UUID id) {
         return new Schemas.Device(
-                id, null, null, null, null, null, null, null, null, null, null, null, null);
+                id, null, null, null, null, null, null, null, null, null, null, null, null, null);
     }
 
     public List<Schemas.Pool> pools() {
@@ -163,7 +164,8 @@ public final class ClusterViews {
                                                         v.pool() == pool.id() && !v.isTrashed())
                                                 .filter(this::isNoView)
                                                 .count(),
-                                qosIfAny(state.qos().ofPool(pool.id()))))
+                                qosIfAny(state.qos().ofPool(pool.id())),
+                                CodingViews.of(pool.coding())))
                 .toList();
     }
 

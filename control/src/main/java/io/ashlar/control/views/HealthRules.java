@@ -2,6 +2,7 @@ package io.ashlar.control.views;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Health;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -12,6 +13,7 @@ import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,7 @@ public final class HealthRules {
      * @param heard nodes that answer heartbeats, and so serve their groups, although their API does
      *     not answer
      */
-    HealthRules(ControlState state, Map<NodeId, Schemas.Local> answers, Set<NodeId> heard) {
+    public HealthRules(ControlState state, Map<NodeId, Schemas.Local> answers, Set<NodeId> heard) {
         this.heard = heard;
         this.state = state;
         this.answers = answers;
@@ -97,13 +99,48 @@ public final class HealthRules {
                 .toList();
     }
 
+    /**
+     * The failure domains in which fragments of a pool may be missing.
+     *
+     * @param stopped nodes that count as down
+     */
+    public SortedSet<String> missingDomains(Pool pool, Set<Integer> stopped) {
+        return pool.coding()
+                .missingDomains(
+                        state.nodes(),
+                        (node, device) ->
+                                (isUp(node) || heard.contains(node.id()))
+                                        && !stopped.contains(node.id().value())
+                                        && !hasFailed(node.id(), device));
+    }
+
+    /**
+     * How many more failure domains a pool with a code may lose; negative if some data is
+     * unavailable.
+     */
+    public int failuresSurvived(Pool pool) {
+        long replicas =
+                state.groupsOf(pool.id()).stream()
+                        .mapToLong(group ->
+                                group.members().values().stream().filter(this::isLive).count())
+                        .min()
+                        .orElse(0);
+        return (int)
+                Math.min(
+                        replicas - 1,
+                        pool.coding().parityMin() - missingDomains(pool, Set.of()).size());
+    }
+
     private boolean hasFailed(Member member) {
-        Schemas.Local answer = answers.get(member.node());
+        return hasFailed(member.node(), member.device());
+    }
+
+    private boolean hasFailed(NodeId node, DeviceId id) {
+        Schemas.Local answer = answers.get(node);
         return answer != null
                 && answer.devices().stream()
                         .anyMatch(device ->
-                                device.failure() != null
-                                        && device.id().equals(member.device().value()));
+                                device.failure() != null && device.id().equals(id.value()));
     }
 
     private String trouble(@Nullable Member member) {

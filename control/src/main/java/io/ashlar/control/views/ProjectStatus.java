@@ -77,6 +77,7 @@ public final class ProjectStatus {
                 null,
                 List.of(),
                 null,
-                node.build());
+                node.build(),
+                null);
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class PoolOperationsTest {
     @Test
     void newReplicasMustFitIntoTheFreeSpace() {
-        var pool = new Schemas.PoolCapacity("p", 2, 8L << 30, 0, 0, 3L << 30);
+        var pool = new Schemas.PoolCapacity("p", 2, 8L << 30, 0, 0, 3L << 30, null, null);
         var capacity =
                 new Schemas.Capacity(0, 0, 0, 0, List.of(pool), List.of(), null, List.of(), null);
         assertThatCode(() -> PoolOperations.checkSpace(capacity, "p", 3))

@@ -45,6 +45,7 @@ import io.ashlar.metadata.planning.Links;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ChunkChanges;
 import io.ashlar.replication.ChunkPage;
+import io.ashlar.replication.EncodedSpace;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.ScrubStatus;
@@ -303,6 +304,11 @@ public class ApiFixture {
         }
 
         @Override
+        public SortedMap<Integer, EncodedSpace> encodedSpace() {
+            return new TreeMap<>();
+        }
+
+        @Override
         public List<ScrubStatus> scrubs() {
             return List.of();
         }
@@ -487,6 +493,7 @@ public class ApiFixture {
                                 null,
                                 List.of(),
                                 System.currentTimeMillis(),
+                                null,
                                 null,
                                 null));
             }

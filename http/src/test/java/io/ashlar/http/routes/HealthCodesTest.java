@@ -29,6 +29,7 @@ import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.backups.BackupRun;
 import io.ashlar.metadata.backups.BackupStatus;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.ScrubMark;
@@ -88,7 +89,7 @@ class HealthCodesTest extends ApiFixture {
     @EnumSource(HealthCode.class)
     void isRaisedAndCleared(HealthCode code) {
         ucxRefusal = Optional.empty();
-        assertThat(report()).isEqualTo(new HealthReport("OK", List.of(), List.of()));
+        assertThat(report()).isEqualTo(new HealthReport("OK", List.of(), List.of(), null));
 
         Problem problem = provoke(code);
         HealthReport report = report();
@@ -161,6 +162,20 @@ class HealthCodesTest extends ApiFixture {
                 yield new Problem("cluster", () -> metadata.replaceState(founded));
             }
             case GROUPS_UNAVAILABLE, GROUPS_DEGRADED -> stop(2, "pool/default");
+            case FRAGMENTS_DEGRADED -> {
+                encode();
+                yield stop(2, "pool/default");
+            }
+            case FRAGMENTS_UNAVAILABLE -> {
+                encode();
+                down.add(3);
+                yield stop(2, "pool/default");
+            }
+            case ENCODING_BLOCKED -> {
+                encode();
+                placeFragmentsOn(2);
+                yield new Problem("pool/default", () -> placeFragmentsOn(3));
+            }
             case NODE_DOWN, QUORUM_AT_RISK -> stop(2, "node/2");
             case NODE_STALLED -> reports("node/2", "{'stalled': ['data loop 0']}");
             case NODE_OUT_OF_TOUCH -> reports("node/2", "{'inTouch': false}");
@@ -598,5 +613,17 @@ class HealthCodesTest extends ApiFixture {
                     change("POST", "/v1/recovery/release", "{'volumes': ['db']}");
                     change("POST", "/v1/recovery/finish", "");
                 });
+    }
+
+    private void encode() {
+        change("PUT", "/v1/pools/default/settings", "{'code': '2+1', 'force': true}");
+    }
+
+    private void placeFragmentsOn(int nodes) {
+        ControlState state = metadata.state();
+        var layout = FragmentLayout.of(state.nodes().values(), node -> node.id().value() > nodes);
+        metadata.apply(
+                new ClusterCommand.PlaceFragments(
+                        1, state.pools().get(1).coding().revision(), layout, false));
     }
 }

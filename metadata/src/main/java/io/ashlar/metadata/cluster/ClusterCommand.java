@@ -3,6 +3,7 @@ package io.ashlar.metadata.cluster;
 import io.ashlar.common.Build;
 import io.ashlar.common.Check;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -41,6 +42,23 @@ public sealed interface ClusterCommand extends Command {
      * control loop raises it to the rest with {@link RaiseInSyncMin}.
      */
     record SetReplicas(int pool, int replicas, int inSyncMin) implements ClusterCommand, Version2 {}
+
+    /**
+     * Sets or removes a pool's erasure code.
+     *
+     * @param coldSeconds how long data must be unchanged before it is encoded
+     */
+    record SetCoding(int pool, Optional<ErasureCode> code, long coldSeconds)
+            implements ClusterCommand, Version3 {}
+
+    /** Begins a revision of a pool's coding, unless another has begun since the expected one. */
+    record PlaceFragments(
+            int pool, long expectedRevision, FragmentLayout layout, boolean isBalancing)
+            implements ClusterCommand, Version3 {}
+
+    /** Reports that a group's stripes conform to a revision. Only its present primary may. */
+    record ReportStripes(PgId pg, long primaryEpoch, long revision)
+            implements ClusterCommand, Version3 {}
 
     /** Raises a pool's minimum towards the one that {@link SetReplicas} asked for. */
     record RaiseInSyncMin(int pool) implements ClusterCommand, Version2 {}

@@ -20,7 +20,8 @@ public record Pool(
         int replicas,
         int inSyncMin,
         int inSyncMinWanted,
-        Compression compression) {
+        Compression compression,
+        PoolCoding coding) {
     /** A new pool. */
     public Pool(
             int id,
@@ -29,7 +30,15 @@ public record Pool(
             int replicas,
             int inSyncMin,
             Compression compression) {
-        this(id, name, Striping.of(pgCount), replicas, inSyncMin, inSyncMin, compression);
+        this(
+                id,
+                name,
+                Striping.of(pgCount),
+                replicas,
+                inSyncMin,
+                inSyncMin,
+                compression,
+                PoolCoding.NONE);
     }
 
     public int pgCount() {
@@ -37,14 +46,20 @@ public record Pool(
     }
 
     public Pool with(Compression changed) {
-        return new Pool(id, name, striping, replicas, inSyncMin, inSyncMinWanted, changed);
+        return new Pool(id, name, striping, replicas, inSyncMin, inSyncMinWanted, changed, coding);
     }
 
     public Pool with(Striping changed) {
-        return new Pool(id, name, changed, replicas, inSyncMin, inSyncMinWanted, compression);
+        return new Pool(
+                id, name, changed, replicas, inSyncMin, inSyncMinWanted, compression, coding);
     }
 
     public Pool withReplicas(int count, int min, int minWanted) {
-        return new Pool(id, name, striping, count, min, minWanted, compression);
+        return new Pool(id, name, striping, count, min, minWanted, compression, coding);
+    }
+
+    public Pool with(PoolCoding changed) {
+        return new Pool(
+                id, name, striping, replicas, inSyncMin, inSyncMinWanted, compression, changed);
     }
 }

@@ -167,6 +167,8 @@ public final class ControlLoop {
     private static boolean hasLostAllDevices(ControlState state, NodeRecord node) {
         return node.devices().isEmpty()
                 && (state.jobs().openLike(new JobKind.Rebuild(node.process())).isPresent()
+                        || state.pools().values().stream()
+                                .anyMatch(pool -> pool.coding().holdsOn(node.id()))
                         || state.placementGroups().values().stream()
                                 .anyMatch(group -> Situation.holds(group, node.id())));
     }

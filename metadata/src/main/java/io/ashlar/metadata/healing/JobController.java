@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts automatic jobs, and updates the progress and state of all jobs. A job's remaining work is
@@ -39,14 +40,20 @@ final class JobController {
 
     private final Situation situation;
     private final ControlState state;
+    private final FragmentPlans fragments;
     private final int unevenGroups;
     private final Predicate<NodeId> votes;
     private final JobStamp stamp;
     private final List<Command> commands = new ArrayList<>();
 
     private JobController(
-            Situation situation, int unevenGroups, Predicate<NodeId> votes, JobStamp stamp) {
+            Situation situation,
+            FragmentPlans fragments,
+            int unevenGroups,
+            Predicate<NodeId> votes,
+            JobStamp stamp) {
         this.situation = situation;
+        this.fragments = fragments;
         this.state = situation.state();
         this.unevenGroups = unevenGroups;
         this.votes = votes;
@@ -59,8 +66,12 @@ final class JobController {
      * @param unevenGroups groups that should move only for balance
      */
     static List<Command> step(
-            Situation situation, int unevenGroups, Predicate<NodeId> votes, JobStamp stamp) {
-        JobController keeper = new JobController(situation, unevenGroups, votes, stamp);
+            Situation situation,
+            FragmentPlans fragments,
+            int unevenGroups,
+            Predicate<NodeId> votes,
+            JobStamp stamp) {
+        JobController keeper = new JobController(situation, fragments, unevenGroups, votes, stamp);
         situation.state().jobs().open().forEach(keeper::advance);
         keeper.beginRebuilds();
         keeper.beginRebalance();
@@ -118,7 +129,7 @@ final class JobController {
 
     private void beginRebalance() {
         JobKind.Rebalance kind = new JobKind.Rebalance(layout(situation));
-        if (unevenGroups == 0
+        if (unevenGroups + fragments.unbalancedGroups() == 0
                 || !state.settings().rebalances()
                 || state.jobs().openLike(kind).isPresent()
                 || wasCancelled(kind)) {
@@ -215,10 +226,16 @@ final class JobController {
         }
     }
 
+    private @Nullable String obstacle(NodeId node) {
+        String ofReplicas = situation.obstacle(node);
+        return ofReplicas != null ? ofReplicas : fragments.obstacle(node);
+    }
+
     private long held(NodeId node) {
-        return state.placementGroups().values().stream()
-                .filter(group -> Situation.holds(group, node))
-                .count();
+        return fragments.groupsOn(node)
+                + state.placementGroups().values().stream()
+                        .filter(group -> Situation.holds(group, node))
+                        .count();
     }
 
     private Progress drain(NodeId node) {
@@ -235,7 +252,7 @@ final class JobController {
                     ? Progress.running(0, "its vote has yet to move to another node that is up")
                     : new Progress(State.DONE, 0, "");
         }
-        String obstacle = situation.obstacle(node);
+        String obstacle = obstacle(node);
         if (obstacle != null) {
             return Progress.running(left, obstacle + ", or cancel this");
         }
@@ -266,7 +283,7 @@ final class JobController {
         if (held + underWay == 0) {
             return new Progress(State.DONE, 0, "");
         }
-        String obstacle = situation.obstacle(id);
+        String obstacle = obstacle(id);
         return Progress.running(
                 held + underWay, obstacle == null ? "" : obstacle + ", or start this one");
     }
@@ -274,6 +291,7 @@ final class JobController {
     private Progress rebalance() {
         long left =
                 unevenGroups
+                        + fragments.unbalancedGroups()
                         + state.placementGroups().values().stream()
                                 .filter(situation::isUnderWay)
                                 .count();

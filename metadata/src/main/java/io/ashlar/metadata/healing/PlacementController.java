@@ -107,16 +107,18 @@ public final class PlacementController {
         Moves moves = new Moves(situation);
         List<Command> commands = new ArrayList<>();
         PoolChanges changes = new PoolChanges(situation);
+        FragmentPlans fragments = new FragmentPlans(situation);
         for (Pool pool : state.pools().values()) {
             Optional<Command> change = changes.next(pool);
             change.ifPresent(commands::add);
+            fragments.next(pool).ifPresent(commands::add);
             if (!(change.orElse(null)
                     instanceof ClusterCommand.SplitPool)) { // smaller groups move less
                 plans.retarget(state, pool, situation.leaving(), situation.silent(), links)
                         .forEach(moves::take);
             }
         }
-        commands.addAll(JobController.step(situation, moves.uneven, votes, stamp));
+        commands.addAll(JobController.step(situation, fragments, moves.uneven, votes, stamp));
         if (!state.recovery().isOpen()) {
             commands.addAll(trashTimes.step(state, nowNanos, CHANGES_MAX));
             commands.addAll(DeletedVolumes.step(state, stamp, CHANGES_MAX));

@@ -25,6 +25,14 @@ public interface Command {
         }
     }
 
+    /** A command that is new in format version 3. It is encoded like those of version 2. */
+    interface Version3 extends Version2 {
+        @Override
+        default int formatVersion() {
+            return 3;
+        }
+    }
+
     /** A command that records an API request. No other command may contain it. */
     interface Request extends Command {}
 

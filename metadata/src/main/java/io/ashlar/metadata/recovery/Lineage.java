@@ -1,5 +1,6 @@
 package io.ashlar.metadata.recovery;
 
+import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.metadata.access.AuditEntry;
@@ -171,6 +172,7 @@ public final class Lineage {
                         || replicas.stream()
                                 .filter(replica -> own.contains(generationOf(replica)))
                                 .flatMap(replica -> replica.layers().stream())
+                                .filter(layer -> layer.layer() != ChunkId.STRIPE_MAP_LAYER)
                                 .anyMatch(layer -> isOfHosts(layer, state, own.size())));
     }
 

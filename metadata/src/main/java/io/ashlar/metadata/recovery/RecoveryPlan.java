@@ -1,5 +1,6 @@
 package io.ashlar.metadata.recovery;
 
+import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -11,6 +12,8 @@ import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolCoding;
+import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.mirrors.Mirror;
@@ -60,6 +63,7 @@ public final class RecoveryPlan {
     private final TreeMap<VolumeId, SortedMap<Location, VolumeChunks>> chunks = new TreeMap<>();
     private final TreeMap<VolumeId, Set<Hold>> holds = new TreeMap<>();
     private final TreeSet<Integer> unknownPools = new TreeSet<>();
+    private final Set<Integer> poolsWithStripes = new TreeSet<>();
     private final List<Long> cancelledJobs = new ArrayList<>();
     private boolean isOutdated;
     private ControlState state;
@@ -104,6 +108,7 @@ public final class RecoveryPlan {
         this.epoch = Math.max(highestEpoch() + GAP, generation);
         recoverNodes();
         recoverGroups();
+        recoverCodings();
         recoverVolumes(nowMillis);
         isOutdated |= saved.mayBeOld() || !holds.isEmpty() || !unknownPools.isEmpty();
         holdVolumes();
@@ -171,8 +176,31 @@ public final class RecoveryPlan {
         });
     }
 
+    /** The state may be older than a pool's stripes, and even than their format version. */
+    private void recoverCodings() {
+        for (Pool pool : old.pools().values()) {
+            if (pool.coding().isActive() || poolsWithStripes.contains(pool.id())) {
+                PoolCoding coding =
+                        pool.coding()
+                                .recovered(
+                                        state.nodes().values(),
+                                        Math.max(state.index(), pool.coding().revision() + 1),
+                                        state.groupsOf(pool.id()));
+                Versions versions = state.versions();
+                state =
+                        state.withPool(pool.with(coding), List.of())
+                                .withVersions(versions.withActive(Math.max(versions.active(), 3)));
+                isOutdated |= !pool.coding().isActive();
+            }
+        }
+    }
+
     private void note(Survey.Replica replica) {
         for (Survey.Layer layer : replica.layers()) {
+            if (layer.layer() == ChunkId.STRIPE_MAP_LAYER) {
+                poolsWithStripes.add(replica.group().pool());
+                continue;
+            }
             chunks.computeIfAbsent(layer.volume(), _ -> new TreeMap<>())
                     .computeIfAbsent(
                             Location.of(replica.group(), layer, old), _ -> new VolumeChunks())

@@ -282,4 +282,11 @@ public sealed interface VolumeCommand extends Command {
      */
     record ChangeReservations(VolumeId volume, long expectedAccessEpoch, ReservationChange change)
             implements VolumeCommand {}
+
+    /**
+     * Freezes a volume's newest layer without a snapshot, so that its data can be encoded. It runs
+     * behind a barrier, at the access epoch at which the owner holds.
+     */
+    record OpenLayer(VolumeId volume, long expectedAccessEpoch)
+            implements VolumeCommand, Version3 {}
 }

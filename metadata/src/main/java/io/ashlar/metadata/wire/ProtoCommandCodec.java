@@ -133,6 +133,15 @@ public final class ProtoCommandCodec {
                     message.setDrainDevice(ProtoDeviceCodec.toMessage(c));
             case ClusterCommand.SetRdmaPortals(var process, var portals) ->
                     message.setSetRdmaPortals(ProtoPortalCodec.toMessage(process, portals));
+            case ClusterCommand.SetCoding c -> message.setSetCoding(ProtoCodingCodec.toMessage(c));
+            case ClusterCommand.PlaceFragments c ->
+                    message.setPlaceFragments(ProtoCodingCodec.toMessage(c));
+            case ClusterCommand.ReportStripes c ->
+                    message.setReportStripes(ProtoCodingCodec.toMessage(c));
+            case VolumeCommand.OpenLayer(var volume, long epoch) ->
+                    message.getOpenLayerBuilder()
+                            .setVolume(volume.value())
+                            .setExpectedAccessEpoch(epoch);
             default -> throw new IllegalArgumentException("no encoding for " + command.getClass());
         }
         return message.build();
@@ -225,6 +234,13 @@ public final class ProtoCommandCodec {
             case CHANGE_MIRROR -> ProtoMirrorCommandCodec.decode(message.getChangeMirror());
             case DELETE_MIRROR_PEER ->
                     new MirrorCommand.DeleteMirrorPeer(message.getDeleteMirrorPeer());
+            case SET_CODING -> ProtoCodingCodec.read(message.getSetCoding());
+            case PLACE_FRAGMENTS -> ProtoCodingCodec.read(message.getPlaceFragments());
+            case REPORT_STRIPES -> ProtoCodingCodec.read(message.getReportStripes());
+            case OPEN_LAYER ->
+                    new VolumeCommand.OpenLayer(
+                            new VolumeId(message.getOpenLayer().getVolume()),
+                            message.getOpenLayer().getExpectedAccessEpoch());
             case KIND_NOT_SET -> throw new WireFormatException("a command without a kind");
         };
     }

@@ -69,7 +69,7 @@ final class ProtoDeviceCodec {
         return state;
     }
 
-    private static Proto.NodeDevice toMessage(NodeId node, DeviceId device) {
+    static Proto.NodeDevice toMessage(NodeId node, DeviceId device) {
         return Proto.NodeDevice.newBuilder()
                 .setNode(node.value())
                 .setDeviceHigh(device.value().getMostSignificantBits())
@@ -77,11 +77,11 @@ final class ProtoDeviceCodec {
                 .build();
     }
 
-    private static NodeId node(Proto.NodeDevice message) {
+    static NodeId node(Proto.NodeDevice message) {
         return new NodeId(message.getNode());
     }
 
-    private static DeviceId device(Proto.NodeDevice message) {
+    static DeviceId device(Proto.NodeDevice message) {
         return new DeviceId(new UUID(message.getDeviceHigh(), message.getDeviceLow()));
     }
 }

@@ -54,6 +54,7 @@ public final class ProtoStateCodec {
         ProtoProjectCodec.write(message, state.administration());
         ProtoBackupCodec.write(message, state.backups());
         ProtoMirrorCodec.write(message, state.mirrors());
+        message.addAllPoolCodings(ProtoCodingCodec.codings(state));
         return message.build();
     }
 
@@ -83,7 +84,7 @@ public final class ProtoStateCodec {
         state = ProtoVolumeCodec.withExtras(state, message.getVolumeExtrasList());
         state = ProtoDeviceCodec.withDrainingDevices(state, message.getDrainingDevicesList());
         state = ProtoPortalCodec.withRdmaPortals(state, message.getRdmaPortalsList());
-        return state;
+        return ProtoCodingCodec.withCodings(state, message.getPoolCodingsList());
     }
 
     private static Pool changed(ControlState state, Proto.PoolChanges changes) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.ErasureCode;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -17,6 +18,7 @@ import io.ashlar.metadata.access.Role;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.ExternalBase;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.health.ClusterEvent;
 import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.hosts.HostCommand;
@@ -152,8 +154,23 @@ class ProtoCodecTest {
                     new ClusterCommand.SetReplicas(1, 4, 3),
                     new ClusterCommand.RaiseInSyncMin(1));
 
+    private static final List<Command.Version2> CODING_SAMPLES =
+            List.of(
+                    new ClusterCommand.SetCoding(1, Optional.of(new ErasureCode(4, 2)), 60),
+                    new ClusterCommand.SetCoding(1, Optional.empty(), 60),
+                    new ClusterCommand.PlaceFragments(
+                            1,
+                            2,
+                            FragmentLayout.of(List.of(Fixture.node(3, 4, "rack", 2)), _ -> false),
+                            true),
+                    new ClusterCommand.ReportStripes(new PgId(1, 2), 3, 4),
+                    new VolumeCommand.OpenLayer(new VolumeId(1), 2));
+
     private static final List<Command.Version2> SAMPLES =
-            Stream.concat(OWN_SAMPLES.stream(), MirrorSamples.commands()).toList();
+            Stream.concat(
+                            Stream.concat(OWN_SAMPLES.stream(), MirrorSamples.commands()),
+                            CODING_SAMPLES.stream())
+                    .toList();
 
     private static ByteBuf encoded(Command command) {
         ByteBuf out = Unpooled.buffer();

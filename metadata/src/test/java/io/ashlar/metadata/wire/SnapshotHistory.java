@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.Build;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -29,9 +30,11 @@ import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.Compression;
+import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.metadata.cluster.ScrubMark;
 import io.ashlar.metadata.health.ClusterEvent;
 import io.ashlar.metadata.health.EventLog;
@@ -500,7 +503,22 @@ final class SnapshotHistory {
                                                 state.index() + 1)
                                         .toArray(Command[]::new))
                         .state();
-        return new Snapshot(state, snapshot.sessions());
+        return new Snapshot(withCoding(state), snapshot.sessions());
+    }
+
+    private static ControlState withCoding(ControlState state) {
+        Pool pool = state.pools().firstEntry().getValue();
+        var layout = FragmentLayout.of(state.nodes().values(), _ -> false);
+        PoolCoding coding =
+                PoolCoding.NONE
+                        .withColdSeconds(60)
+                        .revised(
+                                Optional.of(new ErasureCode(4, 2)),
+                                layout,
+                                true,
+                                7,
+                                state.groupsOf(pool.id()));
+        return state.withPool(pool.with(coding), List.of());
     }
 
     private static ControlState withProjectOwnership(ControlState state) {

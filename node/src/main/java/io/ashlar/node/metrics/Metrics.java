@@ -121,6 +121,18 @@ public final class Metrics implements AutoCloseable {
                 "times that a scrub found no intact replica of a block");
         counter("ashlar.groups.learners", groups.learners, "catch-ups started, including restarts");
         counter("ashlar.groups.copied.bytes", groups.copiedBytes, "bytes copied to learners");
+        counter(
+                "ashlar.coding.encoded.bytes",
+                groups.encodedBytes,
+                "data encoded into new stripes");
+        counter(
+                "ashlar.coding.decoded.bytes",
+                groups.decodedBytes,
+                "bytes computed from other fragments, for reads and repairs");
+        counter(
+                "ashlar.coding.replaced.bytes",
+                groups.replacedFragmentBytes,
+                "bytes of fragments that were rebuilt or moved");
         counter("ashlar.groups.device.moves", groups.moved, "replicas moved between local devices");
         counter(
                 "ashlar.groups.device.moved.bytes",

@@ -36,6 +36,7 @@ import io.ashlar.control.mirrors.MirrorWorkers;
 import io.ashlar.control.snapshots.SnapshotScheduler;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.control.tasks.TaskRunner;
+import io.ashlar.control.volumes.LayerOpener;
 import io.ashlar.control.volumes.OwnerBalancer;
 import io.ashlar.http.ApiServer;
 import io.ashlar.http.client.HttpPeerClient;
@@ -81,6 +82,7 @@ import io.ashlar.node.services.StallDetector;
 import io.ashlar.node.services.StallWatchdog;
 import io.ashlar.node.warmup.WarmUp;
 import io.ashlar.nvme.NvmeTarget;
+import io.ashlar.replication.EncodedSpace;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.replication.transport.EventLoopShard;
@@ -108,6 +110,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -372,6 +375,15 @@ public final class NodeAssembly implements AutoCloseable {
         }
 
         run(new SnapshotScheduler(metadata, volumes.snapshots(), env::millis).task());
+        run(
+                new LayerOpener(
+                                self,
+                                metadata::state,
+                                volumes.snapshots(),
+                                volumes.moves()::statistics,
+                                groups::freePercent,
+                                clock)
+                        .task());
 
         startBackups(self, metadata, repositories, groups, volumes, controlShard);
         DeviceBalancer balancer = new DeviceBalancer(self, metadata::state, groups, clock);
@@ -775,6 +787,11 @@ public final class NodeAssembly implements AutoCloseable {
         @Override
         public Links links() {
             return groups.links();
+        }
+
+        @Override
+        public SortedMap<Integer, EncodedSpace> encodedSpace() {
+            return groups.encodedSpace();
         }
 
         @Override

@@ -19,6 +19,7 @@ import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ScrubStatus;
+import io.ashlar.replication.group.coding.Coding;
 import io.ashlar.replication.group.device.DevicePlacement;
 import io.ashlar.replication.group.device.ReplicaDevice;
 import io.ashlar.replication.group.device.ReplicaLocation;
@@ -174,6 +175,14 @@ public final class PlacementGroup {
         return active == null || !active.isServing()
                 ? Optional.empty()
                 : Optional.of(active.scrub().status(environment.clock().nanos()));
+    }
+
+    /** The work on the group's stripes, while this process serves as its primary. */
+    public Optional<Coding> coding() {
+        Primary active = primary;
+        return active == null || !active.isServing()
+                ? Optional.empty()
+                : Optional.of(active.coding());
     }
 
     /** The scrub pass that the oldest running scrub job requests of this group. */

@@ -3,6 +3,7 @@ package io.ashlar.replication.local;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
+import io.ashlar.replication.EncodedSpace;
 import io.ashlar.replication.GroupStatus;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.group.PlacementGroup;
@@ -13,7 +14,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The open groups of a process, divided among its shards. Thread-safe. */
@@ -66,6 +70,16 @@ public final class LocalGroups {
     /** The scrub status of the groups of which this process is primary, equally old. */
     public List<ScrubStatus> scrubs() {
         return slots().flatMap(slot -> slot.scrub.stream()).toList();
+    }
+
+    /** The stripes of the groups of which this process is primary, by pool; equally old. */
+    public SortedMap<Integer, EncodedSpace> encodedSpace() {
+        return slots().collect(
+                        Collectors.toMap(
+                                slot -> slot.group.id().pool(),
+                                slot -> slot.encoded,
+                                EncodedSpace::plus,
+                                TreeMap::new));
     }
 
     private Stream<ShardGroups.Slot> slots() {

@@ -12,10 +12,12 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.replication.EncodedSpace;
 import io.ashlar.replication.GroupStatus;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.group.PlacementGroup;
+import io.ashlar.replication.group.coding.Coding;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
 import io.ashlar.replication.split.SplitDevice;
@@ -55,6 +57,7 @@ final class ShardGroups {
         final PlacementGroup group;
         volatile GroupStatus status;
         volatile Optional<ScrubStatus> scrub = Optional.empty();
+        volatile EncodedSpace encoded = EncodedSpace.NONE;
 
         Slot(PlacementGroup group) {
             this.group = group;
@@ -375,6 +378,7 @@ final class ShardGroups {
             if (count % STATUS_TICKS == 0) {
                 slot.status = group.status();
                 slot.scrub = group.scrubStatus();
+                slot.encoded = group.coding().map(Coding::space).orElse(EncodedSpace.NONE);
             }
         }
         if (count % STATUS_TICKS == 0) {

@@ -14,6 +14,7 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.EncodedSpace;
 import io.ashlar.replication.ExternalImages;
 import io.ashlar.replication.GroupStatus;
 import io.ashlar.replication.JoinDelay;
@@ -36,7 +37,9 @@ import io.ashlar.replication.VolumeCiphers;
 import io.ashlar.replication.client.GroupClients;
 import io.ashlar.replication.group.PlacementGroup;
 import io.ashlar.replication.group.primary.RequestOrigin;
+import io.ashlar.replication.group.shared.CodingServices;
 import io.ashlar.replication.group.shared.CopyBudget;
+import io.ashlar.replication.group.shared.FragmentClient;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers;
 import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
@@ -59,6 +62,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -80,6 +84,7 @@ public final class ReplicationNode implements BlockGroups {
     private final GroupEnvironment environment;
     private final LocalDevices devices;
     private final LocalGroups groups;
+    private final FragmentFamily fragments;
     private final Shard firstShard;
     private final Shard livenessShard;
     private final GroupClients clients;
@@ -96,8 +101,8 @@ public final class ReplicationNode implements BlockGroups {
      * @param ciphers of encrypted volumes
      * @param shards own the groups and the owners' outstanding requests; at least one
      * @param livenessShard sends heartbeats; must run nothing that could delay them
-     * @param loader loads a group's log and state from its device. A task may block on a hung disk,
-     *     and must not delay other tasks
+     * @param loader loads a group's log and state from its device, and computes parity. A task may
+     *     block on a hung disk, and must not delay other tasks
      * @param fatal called with the reason when this process cannot continue safely; must terminate
      *     the process
      */
@@ -160,11 +165,22 @@ public final class ReplicationNode implements BlockGroups {
                         new Turns<>(MERGES_PER_DEVICE_MAX),
                         new Turns<>(FILLS_PER_SOURCE_MAX),
                         images,
+                        CodingServices.of(
+                                new FragmentClient(
+                                        transport,
+                                        metadata,
+                                        process -> isReachable(process, settings.leaseNanos()),
+                                        latencies::slowness),
+                                loader,
+                                transport.budgetBytes()),
+                        this::freePercent,
                         clock.nanos(),
                         fatal);
         this.groups = new LocalGroups(environment, this.devices, shards);
         transport.register(Lane.DATA, new GroupFamily());
         transport.register(Lane.DATA, new RequestFamily());
+        this.fragments = new FragmentFamily(environment, this.devices, groups, firstShard);
+        transport.register(Lane.DATA, fragments);
         transport.register(Lane.LIVENESS, new LeaseFamily());
     }
 
@@ -176,6 +192,7 @@ public final class ReplicationNode implements BlockGroups {
     public void start() {
         watches.add(environment.metadata().watch(firstShard, this::onView));
         watches.addAll(groups.start());
+        watches.add(fragments::stop);
         watches.addAll(clients.watch(environment.metadata()));
         livenessShard.execute(this::sendHeartbeats);
     }
@@ -204,6 +221,14 @@ public final class ReplicationNode implements BlockGroups {
      */
     public List<ScrubStatus> scrubs() {
         return groups.scrubs();
+    }
+
+    /**
+     * The stripes of the groups of which this process is primary, by pool; as fresh as {@link
+     * #groups}.
+     */
+    public SortedMap<Integer, EncodedSpace> encodedSpace() {
+        return groups.encodedSpace();
     }
 
     /**
@@ -339,6 +364,7 @@ public final class ReplicationNode implements BlockGroups {
                         state.settings().copyBytesPerSecondMax(),
                         self == null ? 1 : self.deviceBytes().size());
         environment.ciphers().retain(state.volumes().keySet());
+        fragments.onView(state);
     }
 
     // ---- leases

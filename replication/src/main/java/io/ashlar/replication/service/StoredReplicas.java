@@ -1,9 +1,12 @@
 package io.ashlar.replication.service;
 
+import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.GroupContents;
 import io.ashlar.chunkstore.LogEntry;
+import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.common.BlockRange;
@@ -14,12 +17,16 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Survey;
+import io.ashlar.replication.coding.StripeMap;
+import io.ashlar.replication.coding.StripeMapCodec;
 import io.ashlar.replication.group.replica.LearnState;
 import io.ashlar.replication.split.SplitDevice;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
@@ -83,12 +90,31 @@ public final class StoredReplicas {
                 layers.put(
                         new ChunkId(chunk.volume(), chunk.layer(), 0),
                         new Survey.Layer(chunk.volume(), chunk.layer(), chunk.index()));
+                if (chunk.isStripeMap()) {
+                    for (long layer : encodedLayers(group, chunk)) {
+                        layers.put(
+                                new ChunkId(chunk.volume(), layer, 0),
+                                new Survey.Layer(chunk.volume(), layer, chunk.index()));
+                    }
+                }
             }
             if (chunks.size() < PAGE) {
                 return List.copyOf(layers.values());
             }
             after = Optional.of(chunks.getLast());
         }
+    }
+
+    /** None if this replica's map is damaged or incomplete. */
+    private Set<Long> encodedLayers(PgId group, ChunkId map) {
+        var layers = new CompletableFuture<ChunkLayers>();
+        device.layers(group, map.volume(), map.index(), tasks::add, layers::complete);
+        int blocks = await(layers).above().getOrDefault(map.layer(), new BitSet()).length();
+        var read = new CompletableFuture<ReadResult>();
+        device.read(group, new BlockRange(map, 0, Math.max(1, blocks)), tasks::add, read::complete);
+        return await(read) instanceof ReadResult.Ok(Blocks found)
+                ? StripeMapCodec.decode(found.data()).orElse(StripeMap.EMPTY).blocks().keySet()
+                : Set.of();
     }
 
     /**

@@ -3,13 +3,16 @@ package io.ashlar.replication.split;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Striping;
+import io.ashlar.replication.coding.Fragment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,10 +57,17 @@ final class Layouts {
     /** The ids with an {@link Layout.State#ERASED} record. */
     final SortedSet<PgId> erased = new TreeSet<>();
 
+    /** Thread-safe. */
+    final Set<PgId> fragmentHomes = new ConcurrentSkipListSet<>();
+
     /** Blocks while it reads the device. */
     Layouts(ChunkDevice device) {
         var records = device.layouts();
         for (PgId pg : device.groups()) {
+            if (Fragment.isHome(pg)) {
+                fragmentHomes.add(pg);
+                continue;
+            }
             var record = records.get(pg);
             Layout layout = record == null ? Layout.unsplit(pg) : Layout.decode(pg, record);
             switch (layout.state()) {

@@ -53,6 +53,17 @@ public final class SplitDevice implements ChunkDevice {
         this.deletions = new ReplicaDeletion(device, layouts);
     }
 
+    /** The ids under which the device may have fragments, which are no groups. */
+    public List<PgId> fragmentHomes() {
+        return List.copyOf(layouts.fragmentHomes);
+    }
+
+    /** The underlying device, for the fragments under an id. Splits do not concern them. */
+    public ChunkDevice forFragments(PgId home) {
+        layouts.fragmentHomes.add(home);
+        return device;
+    }
+
     /** Continues the deletions that the previous process did not finish. Call it once. */
     public void resumeDeletions(Executor executor) {
         deletions.resume(executor);

@@ -17,6 +17,7 @@ import io.ashlar.common.data.CompareMark;
 import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.model.Limits;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class MessageCodecTest {
     private static final PgId PG = new PgId(3, 17);
+    private static final PgId HOME = new PgId(3, Limits.GROUPS_PER_POOL_MAX + 17);
     private static final DeviceId DEVICE = new DeviceId(new UUID(7, 8));
     private static final ChunkId CHUNK = new ChunkId(new VolumeId(9), 2, 77);
     private static final BlockRange RANGE = new BlockRange(CHUNK, 5, 2);
@@ -157,7 +159,12 @@ class MessageCodecTest {
                 response(new PgReply.Damaged("piece 3")),
                 response(new PgReply.Refused("gone")),
                 new RequestMessage.GroupResponse(7, 1, 2, Optional.empty()),
-                new ReconcileAfterSplit(128, new GroupMessage.ReconcileRequest(PG, 5, 5, 7, 98)));
+                new ReconcileAfterSplit(128, new GroupMessage.ReconcileRequest(PG, 5, 5, 7, 98)),
+                new FragmentMessage.Put(1, DEVICE, HOME, CHUNK, blocks()),
+                new FragmentMessage.Get(1, DEVICE, HOME, RANGE, true),
+                new FragmentMessage.Delete(DEVICE, HOME, List.of(CHUNK, CHUNK.in(3))),
+                new FragmentMessage.Offer(1, DEVICE, PG, List.of(CHUNK)),
+                new FragmentMessage.Reply(7, 1, FragmentMessage.Status.DONE, -9, blocks()));
     }
 
     private static PeerMessage response(PgReply reply) {
@@ -178,6 +185,9 @@ class MessageCodecTest {
     }
 
     private static PeerMessage decode(int type, ByteBuf body) {
+        if (type >= FragmentMessage.FIRST_TYPE) {
+            return FragmentMessage.decode(type, body);
+        }
         if (type >= RequestMessage.FIRST_TYPE) {
             return RequestMessage.decode(type, body);
         }

@@ -13,6 +13,7 @@ import io.ashlar.control.core.LocalDevice;
 import io.ashlar.control.core.LocalKeys;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.metadata.planning.Links;
+import io.ashlar.replication.EncodedSpace;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.replication.transport.LinkStatus;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /** A simulated node as the control plane sees it. It has what volumes, backups and mirrors use. */
@@ -88,6 +90,11 @@ record SimLocalNode(
     @Override
     public List<LinkStatus> dataLinks() {
         return List.of();
+    }
+
+    @Override
+    public SortedMap<Integer, EncodedSpace> encodedSpace() {
+        return groups.encodedSpace();
     }
 
     @Override

@@ -43,6 +43,7 @@ public final class Mutants {
         all.addAll(GROWTH);
         all.addAll(SNAPSHOTS);
         all.addAll(POOLS);
+        all.addAll(StripeMutants.ALL);
         all.addAll(SESSIONS);
         all.addAll(COMPARISONS);
         all.addAll(WORLD);
@@ -69,6 +70,7 @@ public final class Mutants {
         tests.put(FenceRules.Rule.RESERVATION_DRAIN, "ReservationTest");
         tests.put(FenceRules.Rule.BARRIER_OUTCOME, "BarrierTest");
         tests.put(PgRules.Rule.RECONCILE_PIECES, "HalfTrimmedChunkTest");
+        tests.put(PgRules.Rule.OFFER_CONFIRMED, "StaleOfferTest");
         tests.put(FenceRules.Rule.SHRINK_SEEN, "BarrierTest");
         tests.put(SessionRules.Rule.REINSTATEMENT, "LoginTest");
         tests.put(SessionRules.Rule.CONNECTION_FENCE, "MultiConnectionTest");

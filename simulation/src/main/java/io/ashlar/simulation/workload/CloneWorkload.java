@@ -186,6 +186,10 @@ public final class CloneWorkload {
             chooseForFlattens(volume);
             return;
         }
+        if (pool().coding().isActive() && random.chance(0.25)) {
+            chooseForStripes(volume);
+            return;
+        }
         int choice = random.nextInt(132);
         if (choice >= 100) {
             chooseLater(volume, choice - 100);
@@ -283,6 +287,23 @@ public final class CloneWorkload {
             volume.toSee.add(somewhere(volume));
         } else if (!deleteSnapshot(volume)) {
             delete(volume);
+        }
+    }
+
+    /** Fills stripes with the one region that is large enough for that, and reads them. */
+    private void chooseForStripes(ModelVolume volume) {
+        switch (random.nextInt(4)) {
+            case 0 ->
+                    isApplied(new VolumeCommand.OpenLayer(volume.id, record(volume).accessEpoch()));
+            case 1 ->
+                    requests.write(
+                            volume,
+                            (1 + random.nextInt(volume.values.length / REGIONS)) * REGIONS - 1);
+            default ->
+                    volume.toSee.addAll(
+                            volume.places(ground.newest()).stream()
+                                    .filter(_ -> random.chance(0.2))
+                                    .toList());
         }
     }
 

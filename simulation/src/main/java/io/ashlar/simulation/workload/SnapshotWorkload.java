@@ -20,6 +20,7 @@ import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.VolumeSnapshots;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * a snapshot is a read of each of its registers at the instant at which the control log froze them.
  */
 public final class SnapshotWorkload {
+    /** A read of encoded data is refused while too few of its fragments can be reached. */
+    private static final long BUSY_RETRY_NANOS = 200_000_000L;
+
     /** The workload's access to the cluster. */
     public interface Cluster {
         ControlState newest();
@@ -187,6 +191,8 @@ public final class SnapshotWorkload {
             done.run();
             return;
         }
+        boolean mayHaveStripes =
+                Objects.requireNonNull(studio.newest().pools().get(pg.pool())).coding().isActive();
         access.groups()
                 .submit(
                         new PgRequest.ReadSnapshot(
@@ -195,6 +201,10 @@ public final class SnapshotWorkload {
                         reply -> {
                             if (reply instanceof PgReply.Refused && !pg.equals(group(shot.chunk))) {
                                 verify(shot, done); // the volume has moved meanwhile
+                                return;
+                            }
+                            if (reply instanceof PgReply.Busy && mayHaveStripes) {
+                                access.shard().schedule(BUSY_RETRY_NANOS, () -> verify(shot, done));
                                 return;
                             }
                             see(shot, reply);

@@ -228,7 +228,8 @@ final class GroupStore {
     boolean hasShadowed() {
         for (var lower : chunks.entrySet()) {
             for (var upper : chunks.tailMap(lower.getKey(), false).entrySet()) {
-                if (!upper.getKey().in(1).equals(lower.getKey().in(1))) {
+                if (!upper.getKey().in(1).equals(lower.getKey().in(1))
+                        || upper.getKey().isStripeMap()) {
                     break;
                 }
                 if (upper.getValue().keySet().stream().anyMatch(lower.getValue()::containsKey)) {

@@ -1,6 +1,7 @@
 package io.ashlar.simulation.world;
 
 import io.ashlar.chunkstore.Blocks;
+import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
@@ -8,6 +9,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.split.Layout;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -324,10 +326,35 @@ public final class SimDisk {
         return chunksOf(durable, pg).readLayers(layers, range);
     }
 
+    /** The blocks that each layer of a chunk has, for invariant checks. */
+    public ChunkLayers layers(PgId pg, ChunkId chunk, boolean isDurable) {
+        return chunksOf(isDurable ? durable : cached, pg).layers(chunk.volume(), chunk.index());
+    }
+
+    /** A group's chunks, for invariant checks. */
+    public List<ChunkId> chunks(PgId pg) {
+        return chunksOf(cached, pg).firstChunks(Integer.MAX_VALUE);
+    }
+
+    /** Whether a fragment is on stable storage, for invariant checks. */
+    public boolean isDurable(PgId home, ChunkId fragment) {
+        return layers(home, fragment, true).above().containsKey(fragment.layer());
+    }
+
     /** Whether a block of the range is marked as lost, for invariant checks. */
     public boolean isLost(PgId pg, List<LayerSpan> layers, BlockRange range) {
         GroupStore store = chunksOf(durable, pg);
-        return store.find(layers, range).stream().anyMatch(store::isLost);
+        return store.find(layers, range).stream().anyMatch(store::isLost)
+                || layers.stream()
+                        .anyMatch(span ->
+                                store.isLost(
+                                        new BlockRange(
+                                                new ChunkId(
+                                                        span.volume(),
+                                                        ChunkId.STRIPE_MAP_LAYER,
+                                                        range.chunk().index()),
+                                                0,
+                                                Fragment.BLOCKS_MAX)));
     }
 
     /** Whether it stores a block that a newer layer of the same volume overrides. */

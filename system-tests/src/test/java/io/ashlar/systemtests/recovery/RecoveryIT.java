@@ -2,10 +2,12 @@ package io.ashlar.systemtests.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.systemtests.cluster.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -198,6 +200,46 @@ final class RecoveryIT {
         site.verify("recovered-2", unknown);
         site.verify("later", later);
         site.verify("db", db);
+    }
+
+    @Test
+    void encodedDataSurvivesAStateThatIsOlderThanItsCodeAndALostNode() throws Exception {
+        site.found(false);
+        byte[] db = site.create("db", 32);
+        site.write("db", db);
+        site.follow(BACKUPS);
+        encode();
+        site.kill(1, 2, 3);
+        for (int node = 1; node <= 3; node++) {
+            site.erase(node, "metadata", "disk/control-state");
+        }
+        site.follow(NO_BACKUP);
+        site.awaitHealthy();
+        site.follow(HELD);
+        site.verify("db", db);
+
+        encode();
+        site.kill(2, 3);
+        site.erase(3, "metadata", "etc", "disk");
+        site.follow(LOST_MAJORITY);
+        site.follow(FORMER_VOTER, 2);
+        site.verify("db", db);
+    }
+
+    private void encode() throws Exception {
+        site.run(1, "ashlar pool set default --code 2+1 --cold-after 1s --force").orThrow();
+        Waiting.until(
+                "the data is encoded",
+                Duration.ofMinutes(2),
+                () ->
+                        site.machines
+                                        .json(1, "capacity")
+                                        .path("pools")
+                                        .path(0)
+                                        .path("encoded")
+                                        .path("liveBytes")
+                                        .asLong()
+                                > 3 << 20);
     }
 
     @Test

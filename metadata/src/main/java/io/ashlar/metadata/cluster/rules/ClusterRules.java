@@ -26,6 +26,9 @@ public final class ClusterRules {
             case ClusterCommand.SplitPool c -> SplitRules.split(step, c);
             case ClusterCommand.SetReplicas c -> ReplicaCountRules.set(step, c);
             case ClusterCommand.RaiseInSyncMin c -> ReplicaCountRules.raiseMinimum(step, c);
+            case ClusterCommand.SetCoding c -> CodingRules.set(step, c);
+            case ClusterCommand.PlaceFragments c -> CodingRules.place(step, c);
+            case ClusterCommand.ReportStripes c -> CodingRules.report(step, c);
             case ClusterCommand.DeletePool c -> PoolRules.delete(step, c);
             case ClusterCommand.ReconfigureGroup c -> GroupRules.reconfigure(step, c);
             case ClusterCommand.MoveReplica c -> GroupRules.moveReplica(step, c);

@@ -7,6 +7,7 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.Addresses;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.jobs.rules.JobRules;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
@@ -309,6 +310,14 @@ final class NodeRules {
                             + " placement groups and owns "
                             + owned
                             + " volumes; drain it first, and remove it when it is empty");
+        }
+        for (Pool pool : state.pools().values()) {
+            if (pool.coding().holdsOn(node)) {
+                return step.rejected(
+                        Reason.IN_USE,
+                        "%s may still have fragments of pool %s; drain it first, and remove it when it is empty"
+                                .formatted(node, pool.name()));
+            }
         }
         return step.applied(state.withoutNode(node));
     }

@@ -5,6 +5,7 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.GroupSet;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.metadata.jobs.JobBoard;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
@@ -50,6 +51,9 @@ public final class SplitRules {
             return step.rejected(
                     Reason.IN_USE, "pool " + pool.name() + " cannot be split " + obstacle.get());
         }
+        PoolCoding coding =
+                pool.coding()
+                        .withLeft(pool.coding().left().split(pool.id(), pool.pgCount(), groups));
         List<PgConfig> configs = new ArrayList<>(groups);
         for (PgConfig parent : state.groupsOf(pool.id())) {
             configs.add(parent.afterSplit(parent.id(), step.index()));
@@ -58,7 +62,7 @@ public final class SplitRules {
             }
         }
         return step.applied(
-                state.withPool(pool.with(pool.striping().withCount(groups)), configs)
+                state.withPool(pool.with(pool.striping().withCount(groups)).with(coding), configs)
                         .withJobs(withChildren(state, pool, groups, step.index())));
     }
 

@@ -3,6 +3,7 @@ package io.ashlar.metadata.volumes.rules;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.SpanJoins;
 import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Refusals;
 import io.ashlar.metadata.rules.Result;
@@ -14,7 +15,10 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Shortens chains of spans (docs/protocol.md, "Joined spans"). */
+/**
+ * Changes of spans and layers that no reader can see (docs/protocol.md, "Joined spans" and
+ * "Encoding").
+ */
 public final class SpanRules {
     private SpanRules() {}
 
@@ -51,5 +55,31 @@ public final class SpanRules {
             changed.add(each.with(each.layers().withSpans(each.id(), joins::apply)));
         }
         return step.applied(state.withVolumes(changed));
+    }
+
+    static Result openLayer(Step step, VolumeCommand.OpenLayer command) {
+        VolumeRecord volume = step.state().volumes().get(command.volume());
+        if (volume == null) {
+            return Refusals.noVolume(step, command.volume());
+        }
+        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
+            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
+        }
+        if (!mayOpenLayer(step.state(), volume)) {
+            return step.rejected(
+                    Outcome.Reason.IN_USE,
+                    "volume "
+                            + volume.name()
+                            + " is being imported, mirrored to, moved or recovered; try again later");
+        }
+        return step.applied(step.state().withVolume(volume.with(volume.layers().opened())));
+    }
+
+    /** Imports, fills, mirror transfers and pool moves decide themselves when a layer is frozen. */
+    public static boolean mayOpenLayer(ControlState state, VolumeRecord volume) {
+        return !state.isIncomplete(volume.id())
+                && !state.recovery().isOpen()
+                && !volume.isTrashed()
+                && PoolMoves.of(state, volume.id()).isEmpty();
     }
 }

@@ -45,6 +45,7 @@ public final class VolumeRules {
             case VolumeCommand.ShrinkVolume c -> shrink(step, c);
             case VolumeCommand.HardenVolume c -> harden(step, c);
             case VolumeCommand.DeferVolumeDeletion c -> TrashRules.deferDeletion(step, c);
+            case VolumeCommand.OpenLayer c -> SpanRules.openLayer(step, c);
             case VolumeCommand.JoinSpans c -> SpanRules.join(step, c);
             case VolumeCommand.BeginImport c -> ImportRules.begin(step, c);
             case VolumeCommand.NoteImport c -> ImportRules.note(step, c);

@@ -36,7 +36,7 @@ public final class BaseBlocks {
     public static final int UNIT_BLOCKS = 16;
 
     public static final PgReply UNAVAILABLE =
-            new PgReply.Busy("its backup or image does not answer");
+            new PgReply.Busy("its backup, its image or its fragments do not answer");
 
     private static final int ENTRY_BLOCKS = Sizes.PAYLOAD_BYTES_MAX / Sizes.BLOCK_BYTES;
 
@@ -48,6 +48,7 @@ public final class BaseBlocks {
     private final GroupEnvironment environment;
     private final Replica replica;
     private final RangeLock gate;
+    private final StripeMaps maps;
 
     /** A retry joins the fetch that its first attempt has started. */
     private final Map<BlockRange, List<Consumer<ExternalImages.Result>>> fetches = new HashMap<>();
@@ -62,7 +63,9 @@ public final class BaseBlocks {
             GroupContext group,
             GroupEnvironment environment,
             Replica replica,
-            RangeLock gate) {
+            RangeLock gate,
+            StripeMaps maps) {
+        this.maps = maps;
         this.primary = primary;
         this.group = group;
         this.environment = environment;
@@ -195,17 +198,14 @@ public final class BaseBlocks {
 
     /** Finds the blocks of a chunk that the volume's own layers have, discarded ones included. */
     public void own(VolumeRecord volume, long chunk, long lastLayer, Consumer<BitSet> done) {
-        replica.device()
-                .layers(
-                        group.id(),
-                        volume.id(),
-                        chunk,
-                        group.shard(),
-                        layers -> {
-                            BitSet own = new BitSet();
-                            layers.above().headMap(lastLayer, true).values().forEach(own::or);
-                            done.accept(own);
-                        });
+        maps.lookUp(
+                volume.id(),
+                chunk,
+                found -> {
+                    BitSet own = new BitSet();
+                    found.all().above().headMap(lastLayer, true).values().forEach(own::or);
+                    done.accept(own);
+                });
     }
 
     /**

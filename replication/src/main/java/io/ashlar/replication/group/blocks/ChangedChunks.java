@@ -75,7 +75,9 @@ public final class ChangedChunks {
 
     /** Must be called for every entry that the primary appends. */
     public void onAppend(ChunkId chunk) {
-        if (chunk.isOfFirstLayer() || chunk.layer() <= incomplete(chunk.volume())) {
+        if (chunk.isOfFirstLayer()
+                || chunk.isStripeMap()
+                || chunk.layer() <= incomplete(chunk.volume())) {
             return;
         }
         Volume volume = volumes.get(chunk.volume());

@@ -1,7 +1,7 @@
 package io.ashlar.replication.group.blocks;
 
 import io.ashlar.chunkstore.Blocks;
-import io.ashlar.chunkstore.ReadResult;
+import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
@@ -34,21 +34,26 @@ public final class LayeredReader {
     public record Underlay(List<LayerSpan> spans, @Nullable ExternalBase base) {}
 
     private final PgRules rules;
-    private final PrimaryTerm primary;
+
     private final GroupContext group;
     private final Replica replica;
     private final BlockRepair repair;
     private final BaseBlocks bases;
+    private final StripeMaps maps;
+    private final FrozenReader frozenLayers;
 
     public LayeredReader(
             PgRules rules,
-            PrimaryTerm primary,
             GroupContext group,
             Replica replica,
             BlockRepair repair,
-            BaseBlocks bases) {
+            BaseBlocks bases,
+            StripeMaps maps,
+            FrozenReader frozen) {
+        this.maps = maps;
+        this.frozenLayers = frozen;
         this.rules = rules;
-        this.primary = primary;
+
         this.group = group;
         this.replica = replica;
         this.repair = repair;
@@ -76,8 +81,8 @@ public final class LayeredReader {
      * Reads a range through all layers, once no write to it is in flight.
      *
      * @param done receives null if no member has it intact
-     * @param unavailable runs instead if the volume's base does not answer, or if the range's layer
-     *     has ceased to be the newest
+     * @param unavailable runs instead if the volume's base or fragments do not answer, or if the
+     *     range's layer has ceased to be the newest
      */
     public void read(BlockRange range, Consumer<@Nullable Blocks> done, Runnable unavailable) {
         VolumeId id = range.chunk().volume();
@@ -109,7 +114,7 @@ public final class LayeredReader {
      * @param underlay from before {@code own} was read
      * @param own the range's blocks in the newest layer
      * @param done receives null if no member has them intact
-     * @param unavailable runs instead if the base does not answer
+     * @param unavailable runs instead if the base or the fragments do not answer
      */
     public void complete(
             Underlay underlay,
@@ -126,8 +131,11 @@ public final class LayeredReader {
         } else if (beneath.isEmpty()) {
             done.accept(own.over(Blocks.zeros(own.count())));
         } else {
-            readLayers(
-                    beneath, range, below -> done.accept(below == null ? null : own.over(below)));
+            frozenLayers.read(
+                    beneath,
+                    range,
+                    below -> done.accept(below == null ? null : own.over(below)),
+                    unavailable);
         }
     }
 
@@ -150,7 +158,7 @@ public final class LayeredReader {
                     range.chunk().index(),
                     range.chunk().layer() - 1,
                     frozen ->
-                            readLayers(
+                            frozenLayers.read(
                                     beneath,
                                     range,
                                     below -> {
@@ -173,47 +181,22 @@ public final class LayeredReader {
                                                 own.over(new Blocks(below.data(), checksums)),
                                                 done,
                                                 unavailable);
-                                    }));
+                                    },
+                                    unavailable));
         }
-    }
-
-    /**
-     * Reads from frozen layers, repairing corrupt blocks. Passes null if no member has them intact.
-     */
-    public void readLayers(
-            List<LayerSpan> layers, BlockRange range, Consumer<@Nullable Blocks> done) {
-        replica.device()
-                .readLayers(
-                        group.id(),
-                        layers,
-                        range,
-                        group.shard(),
-                        result -> {
-                            if (primary.isClosed()) {
-                                return;
-                            }
-                            switch (result) {
-                                case ReadResult.Ok(Blocks blocks) -> done.accept(blocks);
-                                case ReadResult.Corrupt(ChunkId chunk, int block, _) ->
-                                        repair.repair(
-                                                new BlockRange(chunk, block, 1),
-                                                repaired -> {
-                                                    if (repaired) {
-                                                        readLayers(layers, range, done);
-                                                    } else {
-                                                        done.accept(null);
-                                                    }
-                                                });
-                                case ReadResult.Failed(String reason) -> group.leave(reason);
-                            }
-                        });
     }
 
     /** Checks whether the range's own layer may contain any of its blocks. */
     public void mayStore(BlockRange range, Consumer<Boolean> done) {
         ChunkId chunk = range.chunk();
         LayerSpan own = new LayerSpan(chunk.volume(), chunk.layer(), chunk.layer());
-        mayBeInOlderLayers(new ArrayDeque<>(List.of(own)), range, done);
+        replica.device()
+                .layers(
+                        group.id(),
+                        chunk.volume(),
+                        chunk.index(),
+                        group.shard(),
+                        found -> done.accept(found.mayHave(own, range)));
     }
 
     /** Checks whether any older layer may contain blocks of the range. */
@@ -233,19 +216,17 @@ public final class LayeredReader {
             done.accept(false);
             return;
         }
-        VolumeId volume = span.volume();
-        replica.device()
-                .layers(
-                        group.id(),
-                        volume,
-                        range.chunk().index(),
-                        group.shard(),
-                        found -> {
-                            if (found.mayHave(span, range)) {
-                                done.accept(true);
-                            } else {
-                                mayBeInOlderLayers(left, range, done);
-                            }
-                        });
+        maps.lookUp(
+                span.volume(),
+                range.chunk().index(),
+                found -> {
+                    ChunkLayers layers =
+                            rules.has(Rule.TRIM_SEES_STRIPES) ? found.all() : found.replicated();
+                    if (found.isLost() || layers.mayHave(span, range)) {
+                        done.accept(true);
+                    } else {
+                        mayBeInOlderLayers(left, range, done);
+                    }
+                });
     }
 }

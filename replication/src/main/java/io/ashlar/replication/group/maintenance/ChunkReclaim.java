@@ -13,11 +13,14 @@ import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.coding.StripeMap;
 import io.ashlar.replication.group.blocks.BlockRepair;
+import io.ashlar.replication.group.blocks.ChunkIndex;
 import io.ashlar.replication.group.blocks.LayerGarbage;
 import io.ashlar.replication.group.blocks.LayerMerge;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.RangeLock;
+import io.ashlar.replication.group.blocks.StripeMaps;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
@@ -37,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * "Reclaim" and "Merged layers"). Each phase is committed before the next begins:
  *
  * <ol>
+ *   <li>drop the garbage from the stripe map;
  *   <li>copy the blocks that move;
  *   <li>trim the garbage;
  *   <li>trim the blocks that have moved, which would otherwise expose that garbage.
@@ -54,6 +58,7 @@ final class ChunkReclaim {
 
     /** The remaining work on a chunk. */
     private static final class Plan {
+        final ChunkIndex chunk;
         final VolumeId volume;
         final Deque<Copy> copies = new ArrayDeque<>();
 
@@ -62,14 +67,23 @@ final class ChunkReclaim {
 
         final Deque<BlockRange> garbage = new ArrayDeque<>();
         final Deque<BlockRange> moved = new ArrayDeque<>();
+
+        /** The stripe map without the garbage; null if it has none. */
+        @Nullable StripeMap map;
+
         boolean isCancelled;
 
-        Plan(VolumeId volume) {
-            this.volume = volume;
+        Plan(ChunkIndex chunk) {
+            this.chunk = chunk;
+            this.volume = chunk.id().volume();
         }
 
         boolean isEmpty() {
-            return copies.isEmpty() && doubtful.isEmpty() && garbage.isEmpty() && moved.isEmpty();
+            return map == null
+                    && copies.isEmpty()
+                    && doubtful.isEmpty()
+                    && garbage.isEmpty()
+                    && moved.isEmpty();
         }
     }
 
@@ -79,6 +93,7 @@ final class ChunkReclaim {
     private final Replica replica;
     private final RangeLock gate;
     private final BlockRepair repair;
+    private final StripeMaps maps;
 
     /** The device whose turn to merge this group holds, if any. */
     private @Nullable DeviceId turn;
@@ -91,7 +106,9 @@ final class ChunkReclaim {
             GroupEnvironment environment,
             Replica replica,
             RangeLock gate,
-            BlockRepair repair) {
+            BlockRepair repair,
+            StripeMaps maps) {
+        this.maps = maps;
         this.primary = primary;
         this.group = group;
         this.environment = environment;
@@ -104,32 +121,44 @@ final class ChunkReclaim {
      * @param discarded if not null, only these blocks are freed, and nothing is merged
      */
     void run(VolumeId volume, long index, @Nullable BitSet discarded, Runnable then) {
+        maps.lock(
+                volume,
+                index,
+                unlock ->
+                        runLocked(
+                                volume,
+                                index,
+                                discarded,
+                                () -> {
+                                    unlock.run();
+                                    then.run();
+                                }));
+    }
+
+    private void runLocked(VolumeId volume, long index, @Nullable BitSet discarded, Runnable then) {
         environment.counters().layerScans.increment();
         long newest = newestLayer(volume);
-        replica.device()
-                .layers(
-                        group.id(),
-                        volume,
-                        index,
-                        group.shard(),
-                        chunk -> {
-                            if (!primary.isServing()) {
-                                return;
-                            }
-                            if (newest != newestLayer(volume)
-                                    && environment.rules().has(Rule.MERGE_LOOKUP)) {
-                                // The lookup may lack the last writes to the layer that is now
-                                // frozen.
-                                run(volume, index, discarded, then);
-                                return;
-                            }
-                            Plan plan = plan(volume, index, chunk, discarded);
-                            if (plan.isEmpty()) {
-                                then.run();
-                            } else {
-                                primary.afterOlderLeases(() -> execute(plan, then));
-                            }
-                        });
+        maps.lookUp(
+                volume,
+                index,
+                chunk -> {
+                    if (!primary.isServing()) {
+                        return;
+                    }
+                    if (newest != newestLayer(volume)
+                            && environment.rules().has(Rule.MERGE_LOOKUP)) {
+                        // The lookup may lack the last writes to the layer that is now
+                        // frozen.
+                        runLocked(volume, index, discarded, then);
+                        return;
+                    }
+                    Plan plan = plan(volume, index, chunk, discarded);
+                    if (plan.isEmpty()) {
+                        then.run();
+                    } else {
+                        primary.afterOlderLeases(() -> execute(plan, then));
+                    }
+                });
     }
 
     /** 0 for a deleted volume. */
@@ -151,8 +180,8 @@ final class ChunkReclaim {
         endTurn();
     }
 
-    private Plan plan(VolumeId id, long index, ChunkLayers chunk, @Nullable BitSet discarded) {
-        Plan plan = new Plan(id);
+    private Plan plan(VolumeId id, long index, ChunkIndex found, @Nullable BitSet discarded) {
+        Plan plan = new Plan(found);
         current = plan;
         VolumeRecord volume = group.view().volumes().get(id);
         if (volume == null || volume.pool() != group.id().pool()) {
@@ -164,15 +193,28 @@ final class ChunkReclaim {
                         ? group.readersOf(volume)
                         : VolumeReaders.of(volume, List.of(volume.layers().layers(id)));
         SortedMap<Long, BitSet> garbage =
-                LayerGarbage.of(id, index, blocks, chunk, readers.spans()).headMap(volume.layer());
+                LayerGarbage.of(id, index, blocks, found.all(), readers.spans())
+                        .headMap(volume.layer());
         if (discarded != null) {
             garbage.values().forEach(unseen -> unseen.and(discarded));
-        } else if (primary.acceptsBackgroundWrites()) {
+        }
+        StripeMap live = found.map().without(garbage);
+        if (!live.equals(found.map()) && environment.rules().has(Rule.RECLAIM_STRIPES)) {
+            plan.map = live;
+        }
+        ChunkLayers chunk = found.replicated();
+        garbage.keySet()
+                .removeIf(layer ->
+                        layer == ChunkId.FIRST_LAYER
+                                ? !chunk.hasFirst()
+                                : !chunk.above().containsKey(layer));
+        garbage.forEach((layer, unseen) -> unseen.and(chunk.above().getOrDefault(layer, unseen)));
+        if (discarded == null && !found.isLost() && primary.acceptsBackgroundWrites()) {
             NavigableSet<Long> bounds =
                     environment.rules().has(Rule.MERGE_BOUNDS) ? readers.bounds() : new TreeSet<>();
             for (LayerMerge move :
                     LayerMerge.plan(blocks, chunk, garbage, bounds, volume.layer())) {
-                runs(new ChunkId(id, move.source(), index), move.blocks(), BATCH)
+                BlockRange.runs(new ChunkId(id, move.source(), index), move.blocks(), BATCH)
                         .forEach(run -> plan.copies.add(new Copy(run, move.target())));
                 garbage.getOrDefault(move.target(), new BitSet()).andNot(move.blocks());
             }
@@ -180,26 +222,22 @@ final class ChunkReclaim {
         garbage.forEach((layer, unseen) -> {
             ChunkId holder = new ChunkId(id, layer, index);
             if (holder.isOfFirstLayer() && discarded == null && unseen.cardinality() < blocks) {
-                plan.doubtful.addAll(runs(holder, unseen, INSPECT_BLOCKS_MAX));
+                plan.doubtful.addAll(BlockRange.runs(holder, unseen, INSPECT_BLOCKS_MAX));
             } else {
-                plan.garbage.addAll(runs(holder, unseen, blocks));
+                plan.garbage.addAll(BlockRange.runs(holder, unseen, blocks));
             }
         });
         return plan;
     }
 
-    private static Deque<BlockRange> runs(ChunkId chunk, BitSet blocks, int lengthMax) {
-        Deque<BlockRange> runs = new ArrayDeque<>();
-        for (int from = blocks.nextSetBit(0); from >= 0; ) {
-            int end = Math.min(blocks.nextClearBit(from), from + lengthMax);
-            runs.add(new BlockRange(chunk, from, end - from));
-            from = blocks.nextSetBit(end);
-        }
-        return runs;
-    }
-
     private void execute(Plan plan, Runnable then) {
-        if (!plan.copies.isEmpty()) {
+        StripeMap map = plan.map;
+        if (map != null) {
+            plan.map = null;
+            afterEarlierIo(() ->
+                    maps.replace(
+                            plan.chunk, map, () -> !plan.isCancelled, _ -> execute(plan, then)));
+        } else if (!plan.copies.isEmpty()) {
             beginTurn(plan, () -> execute(plan, then));
         } else if (!plan.doubtful.isEmpty()) {
             inspect(plan, () -> execute(plan, then));
@@ -207,10 +245,16 @@ final class ChunkReclaim {
             then.run();
         } else {
             Runnable trimMoved = () -> trim(plan.moved, primary::appendTrimOfMoved, then);
-            // The lookup may have seen a host's write that can still be lost.
-            primary.afterCommit(() ->
-                    primary.afterReads(() -> trim(plan.garbage, this::appendTrim, trimMoved)));
+            afterEarlierIo(() -> trim(plan.garbage, this::appendTrim, trimMoved));
         }
+    }
+
+    /**
+     * The lookup may have seen a host's write that can still be lost, and a read may have missed
+     * it.
+     */
+    private void afterEarlierIo(Runnable then) {
+        primary.afterCommit(() -> primary.afterReads(then));
     }
 
     // ---- copies

@@ -17,6 +17,7 @@ import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.blocks.LayeredReader;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.RangeLock;
+import io.ashlar.replication.group.blocks.StripeMaps;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
@@ -47,6 +48,7 @@ public final class Flattening implements MaintenanceTask {
     private final Replica replica;
     private final RangeLock gate;
     private final LayeredReader seen;
+    private final StripeMaps maps;
 
     /** The running job, if any. */
     private @Nullable JobRecord job;
@@ -65,7 +67,9 @@ public final class Flattening implements MaintenanceTask {
             GroupEnvironment environment,
             Replica replica,
             RangeLock gate,
-            LayeredReader seen) {
+            LayeredReader seen,
+            StripeMaps maps) {
+        this.maps = maps;
         this.primary = primary;
         this.group = group;
         this.environment = environment;
@@ -177,13 +181,7 @@ public final class Flattening implements MaintenanceTask {
     private void copy(long index, Runnable then) {
         VolumeRecord record = record();
         if (record != null) {
-            replica.device()
-                    .layers(
-                            group.id(),
-                            volume,
-                            index,
-                            group.shard(),
-                            own -> copy(lacking(record, index, own), then));
+            maps.lookUp(volume, index, own -> copy(lacking(record, index, own.all()), then));
         }
     }
 
@@ -246,7 +244,12 @@ public final class Flattening implements MaintenanceTask {
                             },
                             () -> {
                                 gate.release(range);
-                                copy(range.chunk().index(), done); // the layer was frozen
+                                if (seen.isFrozen(range.chunk())) {
+                                    copy(range.chunk().index(), done);
+                                } else {
+                                    job = null; // Its fragments do not answer; the next pass
+                                    // tries again.
+                                }
                             });
                 });
     }

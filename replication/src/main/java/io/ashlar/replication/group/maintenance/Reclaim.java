@@ -11,6 +11,7 @@ import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.ChangedChunks;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.RangeLock;
+import io.ashlar.replication.group.blocks.StripeMaps;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
@@ -87,14 +88,15 @@ public final class Reclaim implements MaintenanceTask {
             GroupEnvironment environment,
             Replica replica,
             RangeLock gate,
-            BlockRepair repair) {
+            BlockRepair repair,
+            StripeMaps maps) {
         this.primary = primary;
         this.group = group;
         this.environment = environment;
         this.replica = replica;
         this.seenIndex = group.viewIndex();
         this.changes = new ChangedChunks(group.view(), group.groupCount());
-        this.chunks = new ChunkReclaim(primary, group, environment, replica, gate, repair);
+        this.chunks = new ChunkReclaim(primary, group, environment, replica, gate, repair, maps);
     }
 
     public ChangedChunks changes() {

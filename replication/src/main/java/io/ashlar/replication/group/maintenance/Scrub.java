@@ -17,6 +17,7 @@ import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.RangeLock;
+import io.ashlar.replication.group.blocks.StripeCheck;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
@@ -61,6 +62,10 @@ public final class Scrub implements MaintenanceTask {
         @Nullable ChunkId chunk;
         int nextBlock;
         int endBlock;
+
+        /** Whether the chunk is a stripe map whose fragments have yet to be verified. */
+        boolean hasFragments;
+
         long chunksDone;
         long stepBeganNanos;
         long stepBytes;
@@ -110,6 +115,7 @@ public final class Scrub implements MaintenanceTask {
     private final ScrubBudget budget;
     private final ScrubSettings settings;
     private final ScrubRecord record;
+    private final StripeCheck.Checker stripes;
     private final NodeId self;
     private @Nullable Pass pass;
     private @Nullable Query<List<ChunkId>> lists;
@@ -126,7 +132,9 @@ public final class Scrub implements MaintenanceTask {
             Shard shard,
             RangeLock gate,
             BlockRepair repair,
-            ScrubRecord record) {
+            ScrubRecord record,
+            StripeCheck.Checker stripes) {
+        this.stripes = stripes;
         this.primary = primary;
         this.group = group;
         this.environment = environment;
@@ -347,6 +355,10 @@ public final class Scrub implements MaintenanceTask {
                 hold(running, new BlockRange(chunk, running.nextBlock, count));
                 return;
             }
+            if (chunk != null && running.hasFragments) {
+                checkFragments(running, chunk);
+                return;
+            }
             if (chunk != null) {
                 record.compared(running.order, chunk);
                 running.chunk = null;
@@ -377,14 +389,35 @@ public final class Scrub implements MaintenanceTask {
         if (volume == null) {
             return; // deleted; its chunks are being trimmed
         }
-        int blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
+        int blocks =
+                Math.min(
+                                volume.chunkBytes(),
+                                chunk.isStripeMap() ? Sizes.PAYLOAD_BYTES_MAX : Integer.MAX_VALUE)
+                        / Sizes.BLOCK_BYTES;
         int pieceBlocks = Math.min(blocks, settings.pieceBytes() / Sizes.BLOCK_BYTES);
         int pieces = (blocks + pieceBlocks - 1) / pieceBlocks;
         running.chunk = chunk;
+        running.hasFragments = running.order.deep() && chunk.isStripeMap();
         running.nextBlock =
                 running.order.deep() ? 0 : Math.floorMod(record.lightPasses, pieces) * pieceBlocks;
         running.endBlock =
                 running.order.deep() ? blocks : Math.min(blocks, running.nextBlock + pieceBlocks);
+    }
+
+    private void checkFragments(Pass running, ChunkId map) {
+        running.hasFragments = false;
+        running.stepBeganNanos = environment.clock().nanos();
+        stripes.check(
+                map,
+                found -> {
+                    record.bytes += found.bytes();
+                    record.damaged += found.damaged();
+                    record.repaired += found.repaired();
+                    environment.counters().scrubbedBytes.add(found.bytes());
+                    found.unreadable().forEach(this::reportUnrecoverable);
+                    running.stepBytes = Math.max(Sizes.BLOCK_BYTES, found.bytes());
+                    throttle(running);
+                });
     }
 
     // ---- pieces
@@ -525,7 +558,8 @@ public final class Scrub implements MaintenanceTask {
         Repair next = repairs.pollFirst();
         if (next == null) {
             release();
-            throttle(running, range);
+            running.nextBlock = range.end();
+            throttle(running);
             return;
         }
         if (!primary.isWritable()) {
@@ -560,8 +594,7 @@ public final class Scrub implements MaintenanceTask {
         }
     }
 
-    private void throttle(Pass running, BlockRange range) {
-        running.nextBlock = range.end();
+    private void throttle(Pass running) {
         long now = environment.clock().nanos();
         ScrubBudget.Step step =
                 new ScrubBudget.Step(

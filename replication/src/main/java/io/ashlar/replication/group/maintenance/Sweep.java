@@ -11,8 +11,10 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgReply;
+import io.ashlar.replication.coding.StripeMap;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.RangeLock;
+import io.ashlar.replication.group.blocks.StripeMaps;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.VolumeChanges;
@@ -41,6 +43,7 @@ public final class Sweep implements MaintenanceTask {
     private final GroupContext group;
     private final Replica replica;
     private final RangeLock gate;
+    private final StripeMaps maps;
 
     /** The volumes whose chunks are to be checked, unless all are. */
     private final NavigableSet<VolumeId> due = new TreeSet<>();
@@ -51,7 +54,13 @@ public final class Sweep implements MaintenanceTask {
     private boolean isAllDue;
     private boolean isRunning;
 
-    public Sweep(PrimaryTerm primary, GroupContext group, Replica replica, RangeLock gate) {
+    public Sweep(
+            PrimaryTerm primary,
+            GroupContext group,
+            Replica replica,
+            RangeLock gate,
+            StripeMaps maps) {
+        this.maps = maps;
         this.pg = group.id();
         this.primary = primary;
         this.group = group;
@@ -182,6 +191,10 @@ public final class Sweep implements MaintenanceTask {
      * @param isWanted checked again once the chunk is locked
      */
     void trimWhole(ChunkId chunk, BooleanSupplier isWanted, Consumer<PgReply> done) {
+        if (chunk.isStripeMap()) {
+            deleteStripes(chunk, isWanted, done);
+            return;
+        }
         VolumeRecord volume = group.view().volumes().get(chunk.volume());
         int bytes =
                 volume == null
@@ -197,5 +210,29 @@ public final class Sweep implements MaintenanceTask {
                     }
                     gate.release(all);
                 });
+    }
+
+    private void deleteStripes(ChunkId id, BooleanSupplier isWanted, Consumer<PgReply> done) {
+        maps.lock(
+                id.volume(),
+                id.index(),
+                unlock ->
+                        maps.lookUp(
+                                id.volume(),
+                                id.index(),
+                                found -> {
+                                    Consumer<Boolean> end =
+                                            isTrimmed -> {
+                                                unlock.run();
+                                                if (isTrimmed) {
+                                                    done.accept(PgReply.DONE);
+                                                }
+                                            };
+                                    if (found.mapBlocks() == 0) {
+                                        end.accept(true);
+                                    } else {
+                                        maps.replace(found, StripeMap.EMPTY, isWanted, end);
+                                    }
+                                }));
     }
 }

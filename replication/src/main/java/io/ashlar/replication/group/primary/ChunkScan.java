@@ -8,11 +8,13 @@ import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ChunkChanges;
 import io.ashlar.replication.ChunkPage;
+import io.ashlar.replication.group.blocks.StripeMaps;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,7 @@ final class ChunkScan {
     private final GroupContext group;
     private final GroupEnvironment environment;
     private final Replica replica;
+    private final StripeMaps maps;
     private final VolumeRecord volume;
     private final Set<VolumeId> volumes;
     private final @Nullable NavigableSet<Long> candidates;
@@ -58,6 +61,7 @@ final class ChunkScan {
             GroupContext group,
             GroupEnvironment environment,
             Replica replica,
+            StripeMaps maps,
             VolumeRecord volume,
             Set<VolumeId> volumes,
             @Nullable NavigableSet<Long> candidates,
@@ -65,6 +69,7 @@ final class ChunkScan {
         this.group = group;
         this.environment = environment;
         this.replica = replica;
+        this.maps = maps;
         this.volume = volume;
         this.volumes = volumes;
         this.candidates = candidates;
@@ -134,7 +139,9 @@ final class ChunkScan {
                                 began,
                                 () -> {
                                     boolean isHeld =
-                                            found.values().stream().anyMatch(ChunkScan::isHeld);
+                                            found.values().stream().anyMatch(ChunkScan::isHeld)
+                                                    || (!results.isEmpty()
+                                                            && results.getLast().index() == index);
                                     examined += isHeld ? 1 : 0;
                                     if (isHeld && candidates == null) {
                                         scanFrom(index + step, end, step, done);
@@ -160,15 +167,21 @@ final class ChunkScan {
             then.run();
             return;
         }
-        replica.device()
-                .layers(
-                        group.id(),
-                        next,
-                        index,
-                        group.shard(),
-                        layers -> {
-                            found.put(next, layers);
-                            scanChunk(index, left, found, then);
-                        });
+        maps.lookUp(
+                next,
+                index,
+                chunk -> {
+                    found.put(next, chunk.all());
+                    if (chunk.isLost()) {
+                        // Any block may have data. Whoever reads them gets an error, and not an
+                        // incomplete copy.
+                        BitSet all = new BitSet();
+                        all.set(0, volume.chunkBytes() / Sizes.BLOCK_BYTES);
+                        results.add(new ChunkChanges(index, all, new BitSet()));
+                        then.run();
+                        return;
+                    }
+                    scanChunk(index, left, found, then);
+                });
     }
 }

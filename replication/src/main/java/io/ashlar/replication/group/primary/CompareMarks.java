@@ -51,7 +51,7 @@ final class CompareMarks {
     /** Applies a newly appended entry. */
     void onAppend(LogEntry entry) {
         BlockRange range = entry.range();
-        if (count > 0) {
+        if (count > 0 && !range.chunk().isStripeMap()) {
             forget(range);
         }
         for (CompareMark mark : entry.marks()) {
@@ -110,7 +110,7 @@ final class CompareMarks {
     /** Returns the marks in a range that stay valid when the given bytes are overwritten. */
     List<CompareMark> outside(BlockRange range, int offset, int length) {
         TreeMap<Integer, LayerMark> ofChunk = byChunk.get(place(range.chunk()));
-        if (ofChunk == null) {
+        if (ofChunk == null || range.chunk().isStripeMap()) {
             return List.of();
         }
         List<CompareMark> holding = new ArrayList<>();

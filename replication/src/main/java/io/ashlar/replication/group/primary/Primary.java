@@ -22,7 +22,9 @@ import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.RangeLock;
+import io.ashlar.replication.group.blocks.StripeMaps;
 import io.ashlar.replication.group.catchup.CatchUp;
+import io.ashlar.replication.group.coding.Coding;
 import io.ashlar.replication.group.maintenance.Filling;
 import io.ashlar.replication.group.maintenance.Flattening;
 import io.ashlar.replication.group.maintenance.IncomingVolume;
@@ -125,6 +127,7 @@ public final class Primary implements PrimaryTerm {
     private final CatchUp catchUps;
     private final Scrub scrub;
     private final Reclaim reclaim;
+    private final Coding coding;
     private final List<MaintenanceTask> maintenance;
     private final ReadLeases readLeases;
     private final Reconciliation reconciliation;
@@ -169,18 +172,42 @@ public final class Primary implements PrimaryTerm {
         RangeLock gate = requests.gate();
         BlockRepair repair = requests.repair();
         this.catchUps = new CatchUp(this, group, environment, replica, shard, gate, repair);
-        this.scrub = new Scrub(this, group, environment, replica, shard, gate, repair, scrubRecord);
-        this.reclaim = new Reclaim(this, group, environment, replica, gate, repair);
-        Sweep sweep = new Sweep(this, group, replica, gate);
+        StripeMaps maps = requests.maps();
+        this.reclaim = new Reclaim(this, group, environment, replica, gate, repair, maps);
+        this.coding =
+                new Coding(
+                        this,
+                        group,
+                        environment,
+                        replica,
+                        gate,
+                        repair,
+                        maps,
+                        requests.frozen(),
+                        reclaim.changes());
+        this.scrub =
+                new Scrub(
+                        this,
+                        group,
+                        environment,
+                        replica,
+                        shard,
+                        gate,
+                        repair,
+                        scrubRecord,
+                        coding);
+        Sweep sweep = new Sweep(this, group, replica, gate, maps);
         this.maintenance =
                 List.of(
                         sweep,
                         scrub,
                         reclaim,
                         new SpanJoining(this, group, environment),
-                        new Flattening(this, group, environment, replica, gate, requests.seen()),
+                        new Flattening(
+                                this, group, environment, replica, gate, requests.seen(), maps),
                         new Filling(this, group, environment, requests.bases()),
-                        new IncomingVolume(this, group, environment, replica, gate, sweep));
+                        new IncomingVolume(this, group, environment, replica, gate, sweep),
+                        coding);
         this.readLeases = new ReadLeases(this, group, environment);
         this.reconciliation = new Reconciliation(this, group, replica, environment.reconciles());
         this.members = new Members(group, environment);
@@ -278,6 +305,10 @@ public final class Primary implements PrimaryTerm {
 
     public CatchUp catchUps() {
         return catchUps;
+    }
+
+    public Coding coding() {
+        return coding;
     }
 
     public Scrub scrub() {
@@ -604,6 +635,7 @@ public final class Primary implements PrimaryTerm {
         LogEntry entry = new LogEntry(config.epoch(), nextSequence++, kind, range, holding);
         marks.onAppend(entry);
         reclaim.onAppend(entry);
+        requests.maps().onAppend(range.chunk());
         Pending item = new Pending(entry, blocks, cached, reply, environment.clock().nanos());
         pending.addLast(item);
         appendedNanos = item.beganNanos;

@@ -17,10 +17,12 @@ import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.blocks.BaseBlocks;
 import io.ashlar.replication.group.blocks.BlockRepair;
+import io.ashlar.replication.group.blocks.FrozenReader;
 import io.ashlar.replication.group.blocks.LayeredReader;
 import io.ashlar.replication.group.blocks.LayeredReader.Underlay;
 import io.ashlar.replication.group.blocks.RangeLock;
 import io.ashlar.replication.group.blocks.ReadModifyWrite;
+import io.ashlar.replication.group.blocks.StripeMaps;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.LayerMaps;
 import io.ashlar.replication.group.replica.PartBlocks;
@@ -60,6 +62,8 @@ public final class Requests {
     private final Replica replica;
     private final RangeLock gate = new RangeLock();
     private final BlockRepair repair;
+    private final StripeMaps maps;
+    private final FrozenReader frozen;
     private final BaseBlocks bases;
     private final LayeredReader seen;
     private final CompareRequests comparisons;
@@ -97,12 +101,23 @@ public final class Requests {
         this.environment = environment;
         this.replica = replica;
         this.repair = new BlockRepair(primary, group, environment, replica, gate);
-        this.bases = new BaseBlocks(primary, group, environment, replica, gate);
-        this.seen = new LayeredReader(environment.rules(), primary, group, replica, repair, bases);
+        this.maps = new StripeMaps(primary, group, environment, replica, gate, repair);
+        this.frozen = new FrozenReader(primary, group, environment, replica, repair, maps);
+        this.bases = new BaseBlocks(primary, group, environment, replica, gate, maps);
+        this.seen =
+                new LayeredReader(environment.rules(), group, replica, repair, bases, maps, frozen);
         ReadModifyWrite blocks = new ReadModifyWrite(environment.rules(), gate, seen);
         this.comparisons = new CompareRequests(primary, environment.rules(), blocks);
         this.orWrites = new OrRequests(primary, blocks);
-        this.snapshots = new SnapshotRequests(primary, this, group, environment, replica, seen);
+        this.snapshots = new SnapshotRequests(primary, this, group, environment, replica);
+    }
+
+    StripeMaps maps() {
+        return maps;
+    }
+
+    FrozenReader frozen() {
+        return frozen;
     }
 
     BlockRepair repair() {
@@ -681,7 +696,7 @@ public final class Requests {
         LayerMaps.Route route =
                 request.readsAllLayers || underlay.base() != null
                         ? null
-                        : replica.layerMaps().route(range, underlay.spans());
+                        : replica.layerMaps().route(range, underlay.spans(), environment.rules());
         replica.read(
                 route == null ? range : route.source(),
                 result -> {

@@ -12,10 +12,10 @@ import io.ashlar.replication.ChunkChanges;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.blocks.BaseBlocks;
 import io.ashlar.replication.group.blocks.ChangedChunks;
 import io.ashlar.replication.group.blocks.LayerDiff;
 import io.ashlar.replication.group.blocks.LayerGarbage;
-import io.ashlar.replication.group.blocks.LayeredReader;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
@@ -37,22 +37,19 @@ final class SnapshotRequests {
     private final GroupContext group;
     private final GroupEnvironment environment;
     private final Replica replica;
-    private final LayeredReader seen;
 
     SnapshotRequests(
             Primary primary,
             Requests requests,
             GroupContext group,
             GroupEnvironment environment,
-            Replica replica,
-            LayeredReader seen) {
+            Replica replica) {
         this.pg = group.id();
         this.primary = primary;
         this.requests = requests;
         this.group = group;
         this.environment = environment;
         this.replica = replica;
-        this.seen = seen;
     }
 
     /**
@@ -78,21 +75,25 @@ final class SnapshotRequests {
         }
         List<LayerSpan> layers = snapshot.layers(volume.id());
         requests.beginRead(request);
-        seen.readLayers(
-                layers,
-                range,
-                blocks -> {
-                    VolumeRecord now = group.view().volumes().get(volume.id());
-                    if (now == null
-                            || now.layers().readable(snapshot.layer()) == null
-                            || !group.isPlaceOf(now, read.chunk().index())) {
-                        requests.finish(request, new PgReply.Refused("the snapshot was deleted"));
-                    } else if (hasChanged(List.of(read.chunk()), List.of(layers))) {
-                        requests.admit(request);
-                    } else {
-                        requests.answerRead(request, range, read.offset(), read.length(), blocks);
-                    }
-                });
+        requests.frozen()
+                .read(
+                        layers,
+                        range,
+                        blocks -> {
+                            VolumeRecord now = group.view().volumes().get(volume.id());
+                            if (now == null
+                                    || now.layers().readable(snapshot.layer()) == null
+                                    || !group.isPlaceOf(now, read.chunk().index())) {
+                                requests.finish(
+                                        request, new PgReply.Refused("the snapshot was deleted"));
+                            } else if (hasChanged(List.of(read.chunk()), List.of(layers))) {
+                                requests.admit(request);
+                            } else {
+                                requests.answerRead(
+                                        request, range, read.offset(), read.length(), blocks);
+                            }
+                        },
+                        () -> requests.finish(request, BaseBlocks.UNAVAILABLE));
     }
 
     /**
@@ -136,6 +137,7 @@ final class SnapshotRequests {
                         group,
                         environment,
                         replica,
+                        requests.maps(),
                         volume,
                         volumes,
                         since == null ? null : changed(LayerSpan.differing(newer, older)),
@@ -177,6 +179,7 @@ final class SnapshotRequests {
                         group,
                         environment,
                         replica,
+                        requests.maps(),
                         volume,
                         Set.of(id),
                         null,

@@ -9,6 +9,7 @@ import io.ashlar.common.Striping;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
@@ -20,10 +21,12 @@ import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.VolumeChanges;
 import io.ashlar.replication.group.shared.VolumeReaders;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -182,6 +185,27 @@ public final class GroupContext {
     public int inSyncMin() {
         Pool pool = view.pools().get(id.pool());
         return pool == null ? Integer.MAX_VALUE : pool.inSyncMin();
+    }
+
+    public PoolCoding coding() {
+        Pool pool = view.pools().get(id.pool());
+        return pool == null ? PoolCoding.NONE : pool.coding();
+    }
+
+    /** The id under which devices store this group's fragments. */
+    public PgId fragmentHome() {
+        return Fragment.home(id, Objects.requireNonNull(striping));
+    }
+
+    /** Whether a chunk with this group's fragment home is this group's, and not a relative's. */
+    public boolean isOwn(long chunk) {
+        return striping != null && striping.holds(id, chunk);
+    }
+
+    /** The volume, if it lives in this group's pool. */
+    public @Nullable VolumeRecord resident(VolumeId volume) {
+        VolumeRecord record = view.volumes().get(volume);
+        return record != null && record.pool() == id.pool() ? record : null;
     }
 
     public long nextLearnId() {

@@ -11,6 +11,7 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.replication.PgRules;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -89,6 +90,9 @@ public final class LayerMaps {
 
         boolean isForgotten;
 
+        /** Whether some of the layers may be encoded, which only the primary can read. */
+        boolean hasStripes;
+
         ChunkMap(long index, List<LayerSpan> beneath, long stamp) {
             this.index = index;
             this.beneath = beneath;
@@ -137,9 +141,12 @@ public final class LayerMaps {
      *
      * @param range in the volume's newest layer
      */
-    public @Nullable Route route(BlockRange range, List<LayerSpan> beneath) {
+    public @Nullable Route route(BlockRange range, List<LayerSpan> beneath, PgRules rules) {
         ChunkMap map = beneath.isEmpty() ? null : current(range.chunk(), beneath);
         if (map == null || map.starts.length == 0 || map.mayBeOwn(range)) {
+            return null;
+        }
+        if (map.hasStripes && rules.has(PgRules.Rule.LAYER_MAP_SEES_STRIPES)) {
             return null;
         }
         int found = Arrays.binarySearch(map.starts, range.first());
@@ -187,7 +194,7 @@ public final class LayerMaps {
         if (map != null) {
             map.own.set(range.first(), range.end());
         }
-        if (chunk.layer() <= frozen.getOrDefault(chunk.volume(), 0L)) {
+        if (chunk.isStripeMap() || chunk.layer() <= frozen.getOrDefault(chunk.volume(), 0L)) {
             stamps[stampOf(chunk.index())]++;
         }
     }
@@ -246,6 +253,9 @@ public final class LayerMaps {
     private void complete(ChunkId chunk, ChunkMap map, Map<VolumeId, ChunkLayers> found) {
         ChunkLayers own = Objects.requireNonNull(found.get(chunk.volume()));
         map.own.or(own.above().getOrDefault(chunk.layer(), new BitSet()));
+        map.hasStripes =
+                found.values().stream()
+                        .anyMatch(each -> each.above().containsKey(ChunkId.STRIPE_MAP_LAYER));
         int blocks = Sizes.CHUNK_BYTES_MAX / Sizes.BLOCK_BYTES;
         List<BlockRange> runs =
                 ChunkLayers.find(

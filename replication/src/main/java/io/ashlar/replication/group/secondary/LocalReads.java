@@ -141,7 +141,8 @@ public final class LocalReads {
         attempts.addLast(attempt);
         List<LayerSpan> beneath = beneath(read);
         boolean hasBase = group.view().backups().bases().containsKey(read.volume());
-        LayerMaps.Route route = hasBase ? null : replica.layerMaps().route(range, beneath);
+        LayerMaps.Route route =
+                hasBase ? null : replica.layerMaps().route(range, beneath, environment.rules());
         BlockRange source = route == null ? range : route.source();
         replica.read(
                 source,

@@ -20,6 +20,7 @@ import io.ashlar.replication.VolumeCiphers;
 import io.ashlar.replication.latency.Slowness;
 import io.ashlar.replication.lease.Leases;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +35,7 @@ import java.util.function.Supplier;
  * @param reconciles limits the memory that new primaries use for reconcile
  * @param merges limits the groups that copy blocks for a merge on each device
  * @param fills limits the groups that copy from each source of external bases
+ * @param freePercent of the cluster's fullest device
  * @param startedNanos when the process started
  * @param fatal halts the process, with a reason, when it can no longer keep its promises
  */
@@ -59,6 +61,8 @@ public record GroupEnvironment(
         Turns<DeviceId> merges,
         Turns<String> fills,
         ExternalImages images,
+        CodingServices coding,
+        IntSupplier freePercent,
         long startedNanos,
         Consumer<String> fatal) {
     /**

@@ -1,0 +1,104 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.common.ErasureCode;
+import io.ashlar.control.views.HealthRules;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolCoding;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The fragments of erasure-coded pools. */
+public final class CodingChecks {
+    private CodingChecks() {}
+
+    /** How many more failure domains each pool with stripes may lose, by its name. */
+    public static SortedMap<String, Integer> failuresSurvived(ClusterSurvey survey) {
+        SortedMap<String, Integer> survived = new TreeMap<>();
+        codedPools(survey)
+                .forEach(pool -> survived.put(pool.name(), rules(survey).failuresSurvived(pool)));
+        return survived;
+    }
+
+    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+        for (Pool pool : codedPools(survey)) {
+            checkFragments(pool, rules(survey), raise);
+            checkProgress(pool, survey, raise);
+        }
+    }
+
+    /** None without a leader, since a stale view would blame the wrong nodes. */
+    private static List<Pool> codedPools(ClusterSurvey survey) {
+        return survey.state().pools().values().stream()
+                .filter(pool -> survey.isInTouch() && pool.coding().isActive())
+                .toList();
+    }
+
+    private static HealthRules rules(ClusterSurvey survey) {
+        return new HealthRules(survey.state(), survey.answers(), survey.heard());
+    }
+
+    private static void checkFragments(Pool pool, HealthRules rules, Consumer<Condition> raise) {
+        SortedSet<String> missing = rules.missingDomains(pool, Set.of());
+        int spare = pool.coding().parityMin() - missing.size();
+        String problem =
+                "pool %s: fragments are missing in failure domains %s"
+                        .formatted(pool.name(), String.join(", ", missing));
+        if (spare < 0) {
+            raise.accept(
+                    HealthCode.FRAGMENTS_UNAVAILABLE.about(
+                            "pool/" + pool.name(),
+                            problem + ", which is more than its code survives",
+                            "bring back the missing nodes or disks, and erase none of them"));
+        } else if (!missing.isEmpty()) {
+            raise.accept(
+                    HealthCode.FRAGMENTS_DEGRADED.about(
+                            "pool/" + pool.name(),
+                            "%s; its encoded data survives %s more %s"
+                                    .formatted(problem, spare, spare == 1 ? "failure" : "failures"),
+                            "bring back the missing nodes or disks, or wait for the rebuild; 'ashlar pool show' has its progress"));
+        }
+    }
+
+    private static void checkProgress(Pool pool, ClusterSurvey survey, Consumer<Condition> raise) {
+        PoolCoding coding = pool.coding();
+        ErasureCode code = coding.code().orElse(null);
+        if (code != null && !coding.canEncode()) {
+            raise.accept(
+                    HealthCode.ENCODING_BLOCKED.about(
+                            "pool/" + pool.name(),
+                            "pool %s: code %s needs %s failure domains with active nodes, and there are %s"
+                                    .formatted(
+                                            pool.name(),
+                                            code,
+                                            code.width(),
+                                            coding.layout().openDomains()),
+                            "add or uncordon a node, or choose a narrower code with 'ashlar pool set --code'"));
+        } else if (code == null
+                && survey.answers().values().stream()
+                        .flatMap(answer -> answer.devices().stream())
+                        .anyMatch(CodingChecks::isLow)) {
+            raise.accept(
+                    HealthCode.ENCODING_BLOCKED.about(
+                            "pool/" + pool.name(),
+                            "pool %s: decoding waits, since a device has less than %s %% free"
+                                    .formatted(pool.name(), PoolCoding.LOW_SPACE_PERCENT),
+                            "add disks, or set a code again with 'ashlar pool set --code'"));
+        }
+    }
+
+    private static boolean isLow(Schemas.Device device) {
+        Long size = device.sizeBytes();
+        Long capacity = device.capacityBytes();
+        Long used = device.usedBytes();
+        return size != null
+                && capacity != null
+                && used != null
+                && 100 * (capacity - used) < PoolCoding.LOW_SPACE_PERCENT * size;
+    }
+}

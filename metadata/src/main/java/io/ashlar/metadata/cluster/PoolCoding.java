@@ -1,0 +1,168 @@
+package io.ashlar.metadata.cluster;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.ErasureCode;
+import io.ashlar.common.NodeId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+
+/**
+ * A pool's erasure coding (docs/protocol.md, "Fragment layouts"). Each change is a revision, to
+ * which every group's primary adapts its stripes.
+ *
+ * @param code empty while the pool is being decoded
+ * @param coldSeconds how long data must be unchanged before it is encoded
+ * @param holders every device that a stripe map may name, with the node that it was last in
+ * @param parityMin the fewest parity fragments that any stripe may have
+ * @param isBalancing whether this revision also moves fragments for balance
+ * @param revision the log index of the last change
+ * @param left the groups that have not adapted to this revision
+ */
+public record PoolCoding(
+        Optional<ErasureCode> code,
+        long coldSeconds,
+        FragmentLayout layout,
+        SortedMap<DeviceId, NodeId> holders,
+        int parityMin,
+        boolean isBalancing,
+        long revision,
+        GroupSet left) {
+    public static final long COLD_SECONDS_DEFAULT = 3600;
+    public static final long COLD_SECONDS_MAX = 365 * 86_400;
+
+    /** Below this free space on any device, data counts as cold sooner, and nothing is decoded. */
+    public static final int LOW_SPACE_PERCENT = 15;
+
+    private static final int LOW_SPACE_SPEEDUP = 8;
+
+    /** A pool that has no stripes. */
+    public static final PoolCoding NONE =
+            new PoolCoding(
+                    Optional.empty(),
+                    COLD_SECONDS_DEFAULT,
+                    FragmentLayout.EMPTY,
+                    Collections.emptySortedMap(),
+                    Integer.MAX_VALUE,
+                    false,
+                    0,
+                    GroupSet.EMPTY);
+
+    public PoolCoding {
+        holders = Collections.unmodifiableSortedMap(new TreeMap<>(holders));
+    }
+
+    /** Whether the pool may have stripes. */
+    public boolean isActive() {
+        return revision != 0;
+    }
+
+    public long coldNanos(int freePercent) {
+        return TimeUnit.SECONDS.toNanos(coldSeconds)
+                / (freePercent < LOW_SPACE_PERCENT ? LOW_SPACE_SPEEDUP : 1);
+    }
+
+    public boolean holdsOn(NodeId node) {
+        return holders.containsValue(node);
+    }
+
+    /** Whether the layout has enough failure domains for a new stripe. */
+    public boolean canEncode() {
+        return code.isPresent() && layout.openDomains() >= code.get().width();
+    }
+
+    public PoolCoding withColdSeconds(long seconds) {
+        return new PoolCoding(
+                code, seconds, layout, holders, parityMin, isBalancing, revision, left);
+    }
+
+    /** A new revision, which all of these groups have yet to adapt to. */
+    public PoolCoding revised(
+            Optional<ErasureCode> newCode,
+            FragmentLayout newLayout,
+            boolean balances,
+            long index,
+            Collection<PgConfig> groups) {
+        TreeMap<DeviceId, NodeId> all = new TreeMap<>(holders);
+        all.putAll(newLayout.devices());
+        return new PoolCoding(
+                newCode,
+                coldSeconds,
+                newLayout,
+                all,
+                Math.min(parityMin, newCode.map(ErasureCode::parity).orElse(parityMin)),
+                balances,
+                index,
+                GroupSet.of(groups.stream().map(PgConfig::id).toList()));
+    }
+
+    /** A revision for a recovered state, which may not know of all stripes, codes and devices. */
+    public PoolCoding recovered(
+            Collection<NodeRecord> nodes, long index, Collection<PgConfig> groups) {
+        var unknown =
+                new PoolCoding(
+                        code,
+                        coldSeconds,
+                        layout,
+                        holders,
+                        isActive() ? parityMin : 1,
+                        false,
+                        index,
+                        left);
+        return unknown.revised(code, FragmentLayout.of(nodes, _ -> false), false, index, groups)
+                .withAllDevicesOf(nodes);
+    }
+
+    private PoolCoding withAllDevicesOf(Collection<NodeRecord> nodes) {
+        TreeMap<DeviceId, NodeId> all = new TreeMap<>(holders);
+        nodes.forEach(node -> node.devices().forEach(device -> all.put(device, node.id())));
+        return new PoolCoding(
+                code, coldSeconds, layout, all, parityMin, isBalancing, revision, left);
+    }
+
+    /** When no group is left, all stripes have the code, and lie within the layout. */
+    public PoolCoding withLeft(GroupSet groups) {
+        if (!groups.isEmpty()) {
+            return new PoolCoding(
+                    code, coldSeconds, layout, holders, parityMin, isBalancing, revision, groups);
+        }
+        return code.map(kept ->
+                        new PoolCoding(
+                                code,
+                                coldSeconds,
+                                layout,
+                                layout.devices(),
+                                kept.parity(),
+                                isBalancing,
+                                revision,
+                                groups))
+                .orElse(NONE);
+    }
+
+    /**
+     * The failure domains in which fragments may be out of reach. Every stripe has its own devices,
+     * so some stripe is likely to have a fragment in each of them.
+     *
+     * @param isUp whether a device that its node lists can be read
+     */
+    public SortedSet<String> missingDomains(
+            Map<NodeId, NodeRecord> nodes, BiPredicate<NodeRecord, DeviceId> isUp) {
+        SortedSet<String> domains = new TreeSet<>();
+        holders.forEach((device, id) -> {
+            NodeRecord node = nodes.get(id);
+            if (node == null
+                    || !node.deviceBytes().containsKey(device)
+                    || !isUp.test(node, device)) {
+                domains.add(node == null ? id.toString() : node.failureDomain());
+            }
+        });
+        return domains;
+    }
+}

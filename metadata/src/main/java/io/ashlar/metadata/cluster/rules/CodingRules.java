@@ -1,0 +1,121 @@
+package io.ashlar.metadata.cluster.rules;
+
+import io.ashlar.common.ErasureCode;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.FragmentLayout;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolCoding;
+import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Step;
+import io.ashlar.metadata.state.ControlState;
+import java.util.List;
+
+/** Commands about a pool's erasure coding (docs/protocol.md, "Fragment layouts"). */
+final class CodingRules {
+    private CodingRules() {}
+
+    static Result set(Step step, ClusterCommand.SetCoding command) {
+        ControlState state = step.state();
+        Pool pool = state.pools().get(command.pool());
+        if (pool == null) {
+            return Refusals.noPool(step, command.pool());
+        }
+        if (command.coldSeconds() < 1 || command.coldSeconds() > PoolCoding.COLD_SECONDS_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "data cannot count as cold after %s s; give a time from 1s to 365d"
+                            .formatted(command.coldSeconds()));
+        }
+        PoolCoding coding = pool.coding().withColdSeconds(command.coldSeconds());
+        if (command.code().equals(coding.code())) {
+            return coding.isActive() ? applied(step, pool, coding) : step.applied(state);
+        }
+        FragmentLayout layout = coding.layout();
+        ErasureCode code = command.code().orElse(null);
+        if (code != null) {
+            if (!ErasureCode.OFFERED.contains(code)) {
+                return step.rejected(
+                        Reason.INVALID,
+                        "there is no code " + code + "; use one of " + ErasureCode.OFFERED);
+            }
+            layout =
+                    FragmentLayout.of(
+                            state.nodes().values(),
+                            node -> node.adminState() == NodeRecord.AdminState.DRAINING);
+            if (layout.openDomains() < code.width()) {
+                return step.rejected(
+                        Reason.INVALID,
+                        "code %s needs %s failure domains with active nodes, and there are %s; add nodes, or choose a narrower code"
+                                .formatted(code, code.width(), layout.openDomains()));
+            }
+        }
+        return applied(
+                step,
+                pool,
+                coding.revised(
+                        command.code(),
+                        layout,
+                        false,
+                        revision(step, coding),
+                        state.groupsOf(pool.id())));
+    }
+
+    static Result place(Step step, ClusterCommand.PlaceFragments command) {
+        ControlState state = step.state();
+        Pool pool = state.pools().get(command.pool());
+        if (pool == null) {
+            return Refusals.noPool(step, command.pool());
+        }
+        PoolCoding coding = pool.coding();
+        boolean areNodesKnown =
+                state.nodes().keySet().containsAll(command.layout().devices().values());
+        if (!coding.isActive()
+                || coding.revision() != command.expectedRevision()
+                || !areNodesKnown) {
+            return step.rejected(
+                    Reason.STALE,
+                    "the coding of pool " + pool.name() + " or its nodes have changed; plan again");
+        }
+        return applied(
+                step,
+                pool,
+                coding.revised(
+                        coding.code(),
+                        command.layout(),
+                        command.isBalancing(),
+                        revision(step, coding),
+                        state.groupsOf(pool.id())));
+    }
+
+    /** The commands of one log entry share its index. */
+    private static long revision(Step step, PoolCoding coding) {
+        return Math.max(step.index(), coding.revision() + 1);
+    }
+
+    /** A later primary's view includes the revision, so it places no fragment by an earlier one. */
+    static Result report(Step step, ClusterCommand.ReportStripes command) {
+        Pool pool = step.state().pools().get(command.pg().pool());
+        PgConfig group = step.state().placementGroups().get(command.pg());
+        if (pool == null || group == null) {
+            return step.rejected(Reason.NOT_FOUND, "there is no placement group " + command.pg());
+        }
+        PoolCoding coding = pool.coding();
+        if (coding.revision() != command.revision()
+                || group.primaryEpoch() != command.primaryEpoch()) {
+            return step.rejected(
+                    Reason.STALE,
+                    "placement group "
+                            + command.pg()
+                            + " has another primary or layout by now; examine it again");
+        }
+        return applied(step, pool, coding.withLeft(coding.left().without(command.pg())));
+    }
+
+    private static Result applied(Step step, Pool pool, PoolCoding coding) {
+        return step.applied(step.state().withPool(pool.with(coding), List.of()));
+    }
+}

@@ -1,0 +1,87 @@
+package io.ashlar.metadata.healing;
+
+import io.ashlar.common.ErasureCode;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.FragmentLayout;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolCoding;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.state.ControlState;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when a pool's fragments get another layout. Repairs go first, and balance follows. */
+final class FragmentPlans {
+    private final ControlState state;
+    private final FragmentLayout wanted;
+
+    FragmentPlans(Situation situation) {
+        state = situation.state();
+        wanted =
+                FragmentLayout.of(
+                        state.nodes().values(), node -> situation.leaving().contains(node.id()));
+    }
+
+    /** The command that is due for a pool. */
+    Optional<Command> next(Pool pool) {
+        PoolCoding coding = pool.coding();
+        boolean isOutdated = coding.isActive() && !coding.layout().equals(wanted);
+        boolean startsBalance =
+                !isOutdated && needsBalance(coding) && coding.left().isEmpty() && mayBalance();
+        return isOutdated || startsBalance
+                ? Optional.of(
+                        new ClusterCommand.PlaceFragments(
+                                pool.id(), coding.revision(), wanted, startsBalance))
+                : Optional.empty();
+    }
+
+    private static boolean needsBalance(PoolCoding coding) {
+        return coding.canEncode() && !coding.isBalancing();
+    }
+
+    private boolean mayBalance() {
+        return state.jobs()
+                .openLike(new JobKind.Rebalance(0))
+                .filter(JobRecord::isRunning)
+                .isPresent();
+    }
+
+    /** The groups that may still have fragments on a node. */
+    long groupsOn(NodeId node) {
+        return state.pools().values().stream()
+                .filter(pool -> pool.coding().holdsOn(node))
+                .mapToLong(this::groupsLeft)
+                .sum();
+    }
+
+    /** The groups whose fragments have yet to be balanced. */
+    long unbalancedGroups() {
+        return state.pools().values().stream()
+                .filter(pool -> pool.coding().canEncode())
+                .mapToLong(pool ->
+                        pool.coding().isBalancing() ? pool.coding().left().size() : pool.pgCount())
+                .sum();
+    }
+
+    private long groupsLeft(Pool pool) {
+        PoolCoding coding = pool.coding();
+        return coding.left().isEmpty() ? pool.pgCount() : coding.left().size();
+    }
+
+    /** Why a node's fragments cannot go elsewhere; null if they can. */
+    @Nullable String obstacle(NodeId node) {
+        for (Pool pool : state.pools().values()) {
+            ErasureCode code = pool.coding().code().orElse(null);
+            if (code != null
+                    && pool.coding().holdsOn(node)
+                    && wanted.openDomains() < code.width()) {
+                return "code %s of pool %s needs %s failure domains, and %s remain; add a node"
+                        .formatted(code, pool.name(), code.width(), wanted.openDomains());
+            }
+        }
+        return null;
+    }
+}

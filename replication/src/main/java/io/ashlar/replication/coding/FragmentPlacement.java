@@ -1,0 +1,98 @@
+package io.ashlar.replication.coding;
+
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.DeviceId;
+import io.ashlar.metadata.cluster.FragmentLayout;
+import io.ashlar.metadata.cluster.FragmentLayout.Target;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Where one chunk's fragments belong. Devices are ranked for each chunk by weighted rendezvous
+ * hashing, so that they fill evenly, all take part in a rebuild, and a change moves few fragments.
+ */
+public final class FragmentPlacement {
+    private final List<Target> ranked;
+    private final Map<DeviceId, Target> byDevice = new HashMap<>();
+
+    public FragmentPlacement(FragmentLayout layout, ChunkId chunk) {
+        Map<DeviceId, Double> scores = new HashMap<>();
+        long key = mix(mix(chunk.volume().value()) + chunk.index());
+        for (Target target : layout.targets()) {
+            UUID id = target.device().value();
+            long hash = mix(mix(key + id.getMostSignificantBits()) + id.getLeastSignificantBits());
+            double uniform = ((hash >>> 11) + 1) * 0x1p-53;
+            scores.put(target.device(), -StrictMath.log(uniform) / target.weight());
+            byDevice.put(target.device(), target);
+        }
+        ranked =
+                layout.targets().stream()
+                        .sorted(
+                                Comparator.comparingDouble(
+                                        target -> scores.getOrDefault(target.device(), 0.0)))
+                        .toList();
+    }
+
+    /** SplitMix64's finalizer, a bijection. */
+    public static long mix(long value) {
+        long z = (value ^ value >>> 30) * 0xBF58_476D_1CE4_E5B9L;
+        z = (z ^ z >>> 27) * 0x94D0_49BB_1331_11EBL;
+        return z ^ z >>> 31;
+    }
+
+    /** The devices that accept new fragments, the preferred one first. */
+    public List<Target> candidates() {
+        return ranked.stream().filter(Target::isOpen).toList();
+    }
+
+    /** The fragments that are outside the layout, or in the failure domain of an earlier one. */
+    public List<Integer> misplaced(Stripe stripe) {
+        Set<String> domains = new HashSet<>();
+        List<Integer> misplaced = new ArrayList<>();
+        for (int i = 0; i < stripe.fragments().size(); i++) {
+            Target target = byDevice.get(stripe.fragments().get(i).device());
+            if (target == null || !domains.add(target.domain())) {
+                misplaced.add(i);
+            }
+        }
+        return misplaced;
+    }
+
+    /**
+     * The device to which a fragment should move for balance, in a stripe without misplaced ones.
+     */
+    public Optional<Target> betterDevice(Stripe stripe, int fragment) {
+        Set<String> seen = new HashSet<>();
+        List<Target> wanted = new ArrayList<>();
+        for (Target target : ranked) {
+            if (wanted.size() < stripe.code().width() && seen.add(target.domain())) {
+                wanted.add(target);
+            }
+        }
+        List<Target> present =
+                stripe.fragments().stream()
+                        .map(each -> Objects.requireNonNull(byDevice.get(each.device())))
+                        .toList();
+        Target from = present.get(fragment);
+        if (wanted.contains(from) || !from.isOpen()) {
+            return Optional.empty();
+        }
+        List<String> used = present.stream().map(Target::domain).toList();
+        return wanted.stream()
+                .filter(target -> target.domain().equals(from.domain()))
+                .findFirst()
+                .or(() ->
+                        wanted.stream()
+                                .filter(target -> !used.contains(target.domain()))
+                                .findFirst())
+                .filter(Target::isOpen);
+    }
+}

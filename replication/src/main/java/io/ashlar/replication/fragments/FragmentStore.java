@@ -1,0 +1,143 @@
+package io.ashlar.replication.fragments;
+
+import io.ashlar.chunkstore.Blocks;
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.ReadResult;
+import io.ashlar.chunkstore.StoreOp;
+import io.ashlar.chunkstore.WriteResult;
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.Sizes;
+import io.ashlar.replication.PeerTransport;
+import io.ashlar.replication.PeerTransport.Lane;
+import io.ashlar.replication.ReplyBudget;
+import io.ashlar.replication.coding.Fragment;
+import io.ashlar.replication.split.SplitDevice;
+import io.ashlar.replication.wire.FragmentMessage;
+import io.ashlar.replication.wire.FragmentMessage.Reply;
+import io.ashlar.replication.wire.FragmentMessage.Status;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores fragments on this node's devices for any primary. It needs no log and no fence: a fragment
+ * is written once, and deleted only when no stripe map can name it. Thread-safe.
+ */
+public final class FragmentStore {
+    /** Callbacks only send a message, so they run on the device's thread. */
+    private static final Executor DIRECT = Runnable::run;
+
+    private final PeerTransport transport;
+    private final Function<DeviceId, Optional<SplitDevice>> devices;
+    private final ReplyBudget replies;
+
+    public FragmentStore(
+            PeerTransport transport, Function<DeviceId, Optional<SplitDevice>> devices) {
+        this.transport = transport;
+        this.devices = devices;
+        replies = new ReplyBudget(transport, transport.budgetBytes() / 2);
+    }
+
+    public void put(ProcessId from, FragmentMessage.Put put) {
+        ChunkDevice device = working(put.device(), put.home());
+        Blocks blocks = put.blocks();
+        if (device == null
+                || !device.space().writable()
+                || blocks.count() == 0
+                || blocks.firstMismatch() >= 0) {
+            reply(from, put.id(), Status.UNAVAILABLE, 0);
+            return;
+        }
+        var range = new BlockRange(put.fragment(), 0, blocks.count());
+        device.write(
+                List.of(new StoreOp.Copy(put.home(), range, blocks.verified())),
+                DIRECT,
+                result -> {
+                    if (result instanceof WriteResult.Durable) {
+                        verify(from, put.id(), device, put.home(), range);
+                    } else {
+                        reply(from, put.id(), Status.UNAVAILABLE, 0);
+                    }
+                });
+    }
+
+    public void get(ProcessId from, FragmentMessage.Get get) {
+        ChunkDevice device = working(get.device(), get.home());
+        if (device == null) {
+            reply(from, get.id(), Status.UNAVAILABLE, 0);
+        } else if (get.isOnlyDigest()) {
+            verify(from, get.id(), device, get.home(), get.range());
+        } else {
+            int bytes = get.range().count() * Sizes.BLOCK_BYTES;
+            Runnable read =
+                    () ->
+                            device.read(
+                                    get.home(),
+                                    get.range(),
+                                    DIRECT,
+                                    result -> {
+                                        send(from, get.id(), result);
+                                        replies.release(from.node(), bytes);
+                                    });
+            if (replies.acquire(from.node(), bytes, read)) {
+                read.run();
+            }
+        }
+    }
+
+    private void send(ProcessId to, long id, ReadResult result) {
+        if (result instanceof ReadResult.Ok(Blocks blocks) && !blocks.hasAbsent()) {
+            transport.send(
+                    Lane.DATA, to.node(), new Reply(to.incarnation(), id, Status.DONE, 0, blocks));
+        } else {
+            reply(
+                    to,
+                    id,
+                    result instanceof ReadResult.Failed ? Status.UNAVAILABLE : Status.DAMAGED,
+                    0);
+        }
+    }
+
+    /** Absent blocks give another digest. */
+    private void verify(ProcessId from, long id, ChunkDevice device, PgId home, BlockRange range) {
+        device.inspect(
+                home,
+                range,
+                DIRECT,
+                found ->
+                        reply(
+                                from,
+                                id,
+                                found.damaged().isEmpty() ? Status.DONE : Status.DAMAGED,
+                                Fragment.digestOf(found.checksums())));
+    }
+
+    public void delete(FragmentMessage.Delete delete) {
+        ChunkDevice device = working(delete.device(), delete.home());
+        if (device != null && !delete.fragments().isEmpty()) {
+            PgId home = delete.home();
+            device.write(
+                    delete.fragments().stream()
+                            .<StoreOp>map(fragment -> new StoreOp.Erase(home, home, fragment))
+                            .toList(),
+                    DIRECT,
+                    _ -> {});
+        }
+    }
+
+    public void reply(ProcessId to, long id, Status status, int digest) {
+        transport.send(Lane.DATA, to.node(), Reply.of(to.incarnation(), id, status, digest));
+    }
+
+    private @Nullable ChunkDevice working(DeviceId id, PgId home) {
+        return devices.apply(id)
+                .filter(device -> device.failure().isEmpty())
+                .map(device -> device.forFragments(home))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,34 @@
+package io.ashlar.replication.group.blocks;
+
+import io.ashlar.chunkstore.ChunkLayers;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.Sizes;
+import io.ashlar.replication.coding.StripeMap;
+
+/**
+ * Which blocks of one chunk a volume's layers have, and in which form.
+ *
+ * @param id of the chunk's stripe map
+ * @param replicated without the map's own layer
+ * @param map empty if it is lost
+ * @param all the replicated and the encoded blocks
+ * @param mapBlocks how many blocks the stored map takes
+ * @param isLost whether no member has the map intact, so that any block may be encoded
+ * @param stamp see {@link StripeMaps#isCurrent}
+ */
+public record ChunkIndex(
+        ChunkId id,
+        ChunkLayers replicated,
+        StripeMap map,
+        ChunkLayers all,
+        int mapBlocks,
+        boolean isLost,
+        int stamp) {
+    private static final int OVERHEAD_BYTES = 256;
+
+    /** Roughly its size in the heap. */
+    int heapBytes() {
+        return OVERHEAD_BYTES * (1 + replicated.above().size() + all.above().size())
+                + 2 * mapBlocks * Sizes.BLOCK_BYTES;
+    }
+}

@@ -1,0 +1,159 @@
+package io.ashlar.replication.group.coding;
+
+import io.ashlar.common.ChunkId;
+import io.ashlar.replication.coding.FragmentPlacement;
+import io.ashlar.replication.coding.Stripe;
+import io.ashlar.replication.group.blocks.FragmentRead;
+import io.ashlar.replication.group.blocks.PrimaryTerm;
+import io.ashlar.replication.group.blocks.StripeMaps;
+import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.replica.Replica;
+import io.ashlar.replication.group.shared.CodingServices;
+import io.ashlar.replication.group.shared.CopyBudget;
+import io.ashlar.replication.group.shared.GroupEnvironment;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/** What the coding tasks of one term share. Owned by the group's shard. */
+final class CodingTerm {
+    private static final long BUDGET_POLL_NANOS = 20_000_000L;
+
+    /** Work on a locked chunk. */
+    interface ChunkWork {
+        /**
+         * @param done receives the bytes that were moved between nodes
+         */
+        void run(LongConsumer done);
+    }
+
+    final PrimaryTerm primary;
+    final GroupContext group;
+    final GroupEnvironment environment;
+    final Replica replica;
+    final StripeMaps maps;
+
+    /** The numbers of the fragments that are being written, and that no map names yet. */
+    final Set<Long> writing = new HashSet<>();
+
+    private final List<CodingServices.Work> turns = new ArrayList<>();
+    private long fragments;
+
+    CodingTerm(
+            PrimaryTerm primary,
+            GroupContext group,
+            GroupEnvironment environment,
+            Replica replica,
+            StripeMaps maps) {
+        this.primary = primary;
+        this.group = group;
+        this.environment = environment;
+        this.replica = replica;
+        this.maps = maps;
+    }
+
+    /**
+     * A recovered state may not list every reader, so nothing changes until the recovery is
+     * finished.
+     */
+    boolean mayWork() {
+        return primary.isServing() && !group.view().recovery().isOpen();
+    }
+
+    /**
+     * A hash of 62 bits, since an epoch alone can need 41. It is never the first layer, which
+     * stores no zeros.
+     */
+    long nextFragmentNumber() {
+        long term =
+                FragmentPlacement.mix(
+                        FragmentPlacement.mix(group.id().pool()) + primary.primaryEpoch());
+        long hash = FragmentPlacement.mix(term + ++fragments);
+        return Math.max(ChunkId.FIRST_LAYER + 1, hash >>> 2);
+    }
+
+    /**
+     * Runs work when it is its turn and the chunk is locked. The turn lasts until the copy rate
+     * allows more.
+     */
+    void withChunk(CodingServices.Work kind, ChunkId id, ChunkWork work, Runnable then) {
+        environment
+                .coding()
+                .turns()
+                .acquire(
+                        kind,
+                        group.shard(),
+                        () -> {
+                            turns.add(kind);
+                            if (primary.isClosed()) {
+                                close();
+                                return;
+                            }
+                            maps.lock(
+                                    id.volume(),
+                                    id.index(),
+                                    unlock ->
+                                            work.run(bytes -> {
+                                                unlock.run();
+                                                charge(
+                                                        bytes,
+                                                        () -> {
+                                                            turns.remove(kind);
+                                                            environment
+                                                                    .coding()
+                                                                    .turns()
+                                                                    .release(kind);
+                                                            then.run();
+                                                        });
+                                            }));
+                        });
+    }
+
+    private void charge(long bytes, Runnable then) {
+        if (primary.isClosed()) {
+            return;
+        }
+        int charged = Math.clamp(bytes, 0, Integer.MAX_VALUE);
+        CopyBudget copies = environment.copies();
+        if (charged == 0) {
+            then.run();
+        } else if (copies.begin(
+                environment.self(), Long.MAX_VALUE, charged, false, environment.clock().nanos())) {
+            copies.end(environment.self(), charged);
+            then.run();
+        } else {
+            group.shard().schedule(BUDGET_POLL_NANOS, () -> charge(bytes, then));
+        }
+    }
+
+    /** Reads or decodes a whole fragment. */
+    void read(ChunkId id, Stripe stripe, int fragment, Consumer<FragmentRead.Result> done) {
+        FragmentRead.whole(
+                group,
+                environment,
+                id,
+                stripe,
+                fragment,
+                result -> {
+                    if (primary.isServing()) {
+                        done.accept(result);
+                    }
+                });
+    }
+
+    /**
+     * Whether a locked chunk may be changed. Its volume cannot leave the pool and return unnoticed,
+     * since a move into the pool needs this group's report.
+     */
+    boolean mayChange(ChunkId id) {
+        return mayWork() && group.resident(id.volume()) != null;
+    }
+
+    void close() {
+        turns.forEach(environment.coding().turns()::release);
+        turns.clear();
+    }
+}

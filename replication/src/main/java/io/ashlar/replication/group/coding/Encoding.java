@@ -1,0 +1,243 @@
+package io.ashlar.replication.group.coding;
+
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.ErasureCode;
+import io.ashlar.common.LayerSpan;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.cluster.FragmentLayout.Target;
+import io.ashlar.metadata.cluster.PoolCoding;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeTable;
+import io.ashlar.replication.group.blocks.BlockRepair;
+import io.ashlar.replication.group.blocks.ChangedChunks;
+import io.ashlar.replication.group.blocks.RangeLock;
+import io.ashlar.replication.group.blocks.StripeMaps;
+import io.ashlar.replication.group.shared.CodingServices;
+import io.ashlar.replication.group.shared.FragmentClient;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which chunks {@link ChunkCoder} visits: all of them once in a term and for a new code,
+ * then those with layers that have become cold, and those with sparse stripes. Owned by the group's
+ * shard.
+ */
+final class Encoding {
+    /** With more chunks waiting, all are visited instead. */
+    private static final int DUE_MAX = 65_536;
+
+    private final CodingTerm term;
+    private final RangeLock gate;
+    private final BlockRepair repair;
+    private final ChangedChunks changes;
+    private final NavigableSet<ChunkId> due = new TreeSet<>();
+    private final NavigableSet<VolumeId> dueVolumes = new TreeSet<>();
+
+    /** The chunks whose visit has failed; they are due again when more layers are cold. */
+    private final NavigableSet<ChunkId> failed = new TreeSet<>();
+
+    private ColdLayers cold = new ColdLayers();
+
+    /** The volumes whose cold layers are planned; null if all chunks are due. */
+    private @Nullable VolumeTable planned;
+
+    private @Nullable GroupWalk walk;
+    private Optional<ErasureCode> code = Optional.empty();
+    private long retriedNanos;
+    private boolean isBusy;
+
+    Encoding(CodingTerm term, RangeLock gate, BlockRepair repair, ChangedChunks changes) {
+        this.term = term;
+        this.gate = gate;
+        this.repair = repair;
+        this.changes = changes;
+    }
+
+    /**
+     * @param mayStart false while only the time should pass
+     */
+    void onTick(long nowNanos, boolean mayStart) {
+        PoolCoding coding = term.group.coding();
+        if (!coding.code().equals(code)) {
+            code = coding.code();
+            cold = new ColdLayers();
+            planned = null;
+        }
+        if (code.isEmpty() || !term.primary.isServing()) {
+            return;
+        }
+        long coldNanos = coding.coldNanos(term.environment.freePercent().getAsInt());
+        cold.onTick(nowNanos, coldNanos, term.group.view().volumeTable());
+        if (!failed.isEmpty() && nowNanos - retriedNanos >= coldNanos / 4) {
+            retriedNanos = nowNanos;
+            due.addAll(failed);
+            failed.clear();
+        }
+        if (mayStart) {
+            next();
+        }
+    }
+
+    /** Requests a visit to a chunk. */
+    void request(ChunkId id) {
+        add(due, id);
+    }
+
+    private void add(Set<ChunkId> chunks, ChunkId id) {
+        if (chunks.size() < DUE_MAX) {
+            chunks.add(id);
+        } else {
+            planned = null;
+        }
+    }
+
+    /** Replicas catch up first, since they share the copy rate. */
+    private boolean mayEncode() {
+        PoolCoding coding = term.group.coding();
+        if (!term.mayWork()
+                || !coding.canEncode()
+                || !term.primary.acceptsBackgroundWrites()
+                || term.environment.copies().catchUps() > 0) {
+            return false;
+        }
+        FragmentClient client = term.environment.coding().fragments();
+        return coding.layout().targets().stream()
+                        .filter(target -> target.isOpen() && client.isUp(target.device()))
+                        .map(Target::domain)
+                        .distinct()
+                        .count()
+                >= coding.code().orElseThrow().width();
+    }
+
+    private void next() {
+        if (isBusy) {
+            return;
+        }
+        if (walk == null && due.isEmpty() && dueVolumes.isEmpty()) {
+            plan();
+        }
+        if ((walk == null && due.isEmpty() && dueVolumes.isEmpty()) || !mayEncode()) {
+            return;
+        }
+        isBusy = true;
+        if (!due.isEmpty()) {
+            visit(due.removeFirst());
+            return;
+        }
+        GroupWalk running =
+                walk != null ? walk : new GroupWalk(term, dueVolumes.removeFirst(), this::isCold);
+        walk = running;
+        running.next(id -> {
+            if (id == null) {
+                walk = null;
+                end();
+            } else {
+                visit(id);
+            }
+        });
+    }
+
+    private boolean isCold(ChunkId chunk) {
+        return chunk.isStripeMap() || chunk.layer() < cold.firstWarm(chunk.volume());
+    }
+
+    private void plan() {
+        VolumeTable now = cold.volumes();
+        VolumeTable former = planned;
+        if (now == null) {
+            return;
+        }
+        planned = now;
+        if (former == null) {
+            walk = new GroupWalk(term, null, this::isCold);
+            return;
+        }
+        for (VolumeId id : now.changedSince(former)) {
+            VolumeRecord volume = now.get(id);
+            VolumeRecord before = former.get(id);
+            long first =
+                    before == null || volume == null || before.pool() != volume.pool()
+                            ? ChunkId.FIRST_LAYER
+                            : before.layer();
+            if (volume != null
+                    && volume.pool() == term.group.id().pool()
+                    && first < volume.layer()) {
+                NavigableSet<Long> indexes =
+                        changes.in(List.of(new LayerSpan(id, first, volume.layer() - 1)));
+                if (indexes == null) {
+                    dueVolumes.add(id);
+                } else {
+                    indexes.forEach(index -> request(StripeMaps.idOf(id, index)));
+                }
+            }
+        }
+    }
+
+    private void visit(ChunkId id) {
+        long beganNanos = term.environment.clock().nanos();
+        code(
+                CodingServices.Work.ENCODE,
+                id,
+                isSettled -> {
+                    if (!isSettled) {
+                        add(failed, id);
+                    }
+                    term.environment.throttle(term.group.shard(), beganNanos, this::end);
+                });
+    }
+
+    private void end() {
+        term.group
+                .shard()
+                .execute(() -> {
+                    isBusy = false;
+                    next();
+                });
+    }
+
+    /**
+     * Runs rounds until a chunk's stripes have the pool's code, and its cold blocks are encoded.
+     */
+    void code(CodingServices.Work kind, ChunkId id, Consumer<Boolean> done) {
+        ChunkCoder.Outcome[] outcome = {ChunkCoder.Outcome.SETTLED};
+        term.withChunk(
+                kind,
+                id,
+                moved -> {
+                    long coldBelow = cold.firstWarm(id.volume());
+                    term.maps.lookUp(
+                            id.volume(),
+                            id.index(),
+                            chunk -> {
+                                VolumeRecord volume = term.group.resident(id.volume());
+                                if (volume == null || chunk.isLost()) {
+                                    moved.accept(0);
+                                    return;
+                                }
+                                new ChunkCoder(
+                                                term,
+                                                gate,
+                                                repair,
+                                                chunk,
+                                                volume,
+                                                (result, bytes) -> {
+                                                    outcome[0] = result;
+                                                    moved.accept(bytes);
+                                                })
+                                        .start(coldBelow);
+                            });
+                },
+                () -> {
+                    if (outcome[0] == ChunkCoder.Outcome.CHANGED) {
+                        code(kind, id, done);
+                    } else {
+                        done.accept(outcome[0] == ChunkCoder.Outcome.SETTLED);
+                    }
+                });
+    }
+}
