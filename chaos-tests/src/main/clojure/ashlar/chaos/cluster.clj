@@ -17,6 +17,7 @@
     :power-loss   :seed       lose what the disks have not flushed        boot
     :full-disk                fill the data file system                   free the space
     :bit-flip     :seed       damage stored blocks                        nothing
+    :lose-disks   :seed       kill, and destroy one disk of each node     start, and replace the disks
     :replace-node             destroy the node and its disks              add a new node in its place
 
   Faults overlap, and are injected and undone from several threads. Partitions may share cuts; a
@@ -82,11 +83,14 @@
   (some #(str/ends-with? (:code %) "_SLOW") (:conditions (ask cluster "/v1/health"))))
 
 (defn healthy?
-  "Whether every node sees all nodes up, and every placement group with all its replicas."
+  "Whether every node sees all nodes up, every placement group with all its replicas, and every
+  stripe with all its fragments."
   [cluster]
   (every? (fn [node]
             (let [status (try-call cluster node :get "/v1/status")]
               (and (= "HEALTHY" (:health status))
                    (every? #(and (:up %) (:inTouch %) (= (:replicas %) (:planned %)))
-                           (:nodes status)))))
+                           (:nodes status))
+                   (some->> (try-call cluster node :get "/v1/pools")
+                            (every? #(zero? (get-in % [:coding :groupsLeft] 0)))))))
           (nodes cluster)))

@@ -9,6 +9,7 @@
     :final    {:host :reads}: functions of a process, each called after the faults until it is :ok"
   (:require [ashlar.chaos.client :as client]
             [ashlar.chaos.cluster :as cluster]
+            [ashlar.chaos.coding :as coding]
             [ashlar.chaos.concurrent :as concurrent]
             [ashlar.chaos.generator :as generator]
             [ashlar.chaos.history :as history]
@@ -98,10 +99,12 @@
 
 (defn- exercise!
   "Runs the workloads and the faults. Returns the final state of the replicas."
-  [{:keys [cluster interrupted say] :as env} {:keys [seed faults] :as options}]
+  [{:keys [cluster interrupted say] :as env} {:keys [seed faults code] :as options}]
+  (some->> code (coding/enable! cluster))
   (let [opened (mapv (fn [workload] [workload ((workloads workload) env)]) (:workloads options))
         env (assoc env :volumes (mapcat (comp :volumes second) opened))
         done (promise)
+        encoded (when code (coding/watch cluster done))
         workers (start-workers! env opened seed done)]
     (say "the workloads are running")
     (try
@@ -111,7 +114,8 @@
         (concurrent/join workers)))
     (if (realized? interrupted)
       {:error "the run was interrupted"}
-      (do (final-reads! env opened)
+      (do (some-> encoded deref coding/outcome say)
+          (final-reads! env opened)
           (replicas/final-state cluster (:volumes env) (some #{:bit-flip} faults)
                                 #(await-catch-up! env))))))
 

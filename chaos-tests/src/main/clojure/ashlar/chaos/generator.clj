@@ -29,6 +29,7 @@
    :snapshot          {:seconds [1 4]}
    :delete            {:seconds [1 3]}
    :split             {:primitive :split :seconds [1 3]}
+   :lose-disks        {:primitive :lose-disks :scope :two :seconds [0 3]}
    :replace-node      {:primitive :replace-node :scope :not-first :seconds [0 3]}))
 
 (defn pick [^Random random items]
@@ -53,10 +54,12 @@
      :seed (.nextLong random)}))
 
 (defn- episode [^Random random kinds heal-first?]
-  ;; A node is destroyed only while the others have all its data.
-  (let [kinds (sort-by #(not= :replace-node %) (distinct kinds))]
+  ;; A node is destroyed only while the others have all its data. Two disks use up all redundancy.
+  (let [kinds (if (some #{:lose-disks} kinds)
+                [:lose-disks]
+                (sort-by #(not= :replace-node %) (distinct kinds)))]
     {:faults (vec (map-indexed #(fault random %2 (if (zero? %1) 0 (.nextLong random 4000))) kinds))
-     :heal-first? (or heal-first? (= :replace-node (first kinds)))
+     :heal-first? (or heal-first? (contains? #{:replace-node :lose-disks} (first kinds)))
      :aim (pick random [:owner :owner :leader :any])
      :seed (.nextLong random)}))
 
@@ -92,6 +95,7 @@
         one (fn [candidates] (some->> (first candidates) vector (assoc fault :nodes)))]
     (case scope
       :one (one free)
+      :two (when (next free) (assoc fault :nodes (vec (sort (take 2 free)))))
       :all (when (= (count free) (count nodes)) (assoc fault :nodes (vec nodes)))
       ;; Damage stays on one node, so that it never adds up to all replicas of a block.
       :first (one (filter #{(first nodes)} free))
@@ -131,7 +135,7 @@
 (defn lost-caches
   "The nodes that lose their page cache in a fault."
   [{:keys [kind nodes]}]
-  (if (#{:power-loss :power-loss-all :replace-node} kind) (set nodes) #{}))
+  (if (#{:power-loss :power-loss-all :lose-disks :replace-node} kind) (set nodes) #{}))
 
 (defn- confined-to?
   "Whether a fault does nothing worse than the loss of this node would."

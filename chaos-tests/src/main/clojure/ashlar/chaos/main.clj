@@ -55,15 +55,16 @@
         true)
       (finally (cluster/close! deployed)))))
 
-(defn- open-local [{:keys [build transport event-loops] :as options} directory]
+(defn- open-local [{:keys [build transport event-loops nodes] :as options} directory]
   (let [isolated? (Boolean/getBoolean "ashlar.isolated")
         {:keys [faults]} (options/select-faults options (local/missing isolated? transport))]
-    (say (str "starting a cluster of three nodes, with " event-loops " event loops each"))
+    (say (str "starting a cluster of " nodes " nodes, with " event-loops " event loops each"))
     (local/open {:home (or build (home))
                  :directory directory
                  :isolated? isolated?
                  :transport transport
                  :event-loops event-loops
+                 :nodes nodes
                  :primitives (set (keep (comp :primitive generator/faults) faults))})))
 
 (defn- record-run [{:keys [inventory] :as options} directory interrupted]

@@ -6,6 +6,7 @@
             [ashlar.chaos.generator :as generator]
             [ashlar.chaos.history :as history]
             [ashlar.chaos.paths :as paths]
+            [ashlar.chaos.replicas :as replicas]
             [ashlar.chaos.scratch :as scratch]
             [ashlar.chaos.splits :as splits]
             [clojure.string :as str])
@@ -120,8 +121,16 @@
     (deref stop 1000 nil)
     (swap! state assoc :disturbed #{} :lost-caches #{}))
   (let [faults (generator/place episode (cluster/nodes cluster) (aimed-node env episode))
-        alone? (and heal-first? (= 1 (count faults)))]
-    (concurrent/in-parallel #(run-fault! env state (assoc % :alone? alone?)) faults)))
+        alone? (and heal-first? (= 1 (count faults)))
+        loses-disks? (= :lose-disks (:kind (first faults)))]
+    ;; With two lost disks, a block that is damaged before or during the rebuild could be the last.
+    (when (and loses-disks? (not (realized? stop)))
+      (when-not (replicas/scrub! cluster)
+        (throw (ex-info "a deep scrub found intact replicas that differ" {})))
+      (await-health! cluster stop))
+    (concurrent/in-parallel #(run-fault! env state (assoc % :alone? alone?)) faults)
+    (when loses-disks?
+      (await-health! cluster stop))))
 
 (defn run-episodes!
   "Returns when the promise :stop is delivered and every fault is undone."

@@ -9,6 +9,10 @@
   "The history is kept in memory."
   120)
 
+(def ^:private code-widths
+  "The codes that survive what the faults may add up to, with the nodes that they need."
+  {"4+2" 6 "2+2" 4})
+
 (defn usage-error [message]
   (ex-info message {:usage? true}))
 
@@ -36,6 +40,10 @@
     :parse-fn keyword :validate [#{:tcp :ucx} "choose from tcp, ucx"]]
    [nil "--event-loops N" "Event loops of each local node; default: 4"
     :parse-fn parse-long :validate [#(and % (<= 1 % 64)) "give a whole number from 1 to 64"]]
+   [nil "--nodes N" "Nodes of the local cluster; default: 3"
+    :parse-fn parse-long :validate [#(and % (<= 3 % 9)) "give a whole number from 3 to 9"]]
+   [nil "--code CODE" "Erasure-codes the local cluster's data all the time: 4+2 or 2+2"
+    :validate [(comp some? code-widths) "choose from 4+2, 2+2"]]
    [nil "--store DIR" "Where each run gets a directory; default: chaos-tests/target/store"]
    [nil "--build DIR" "The source tree whose build the local cluster runs; default: this one"]
    [nil "--inventory FILE" "Tests a deployed cluster over SSH"]
@@ -61,7 +69,7 @@
   "The options with their defaults, or {:help text}. Throws a usage error."
   [args]
   (let [{:keys [options arguments errors summary]} (cli/parse-opts args specification)
-        {:keys [inventory dry-run build event-loops]} options]
+        {:keys [inventory dry-run build event-loops nodes code]} options]
     (cond
       (:help options) {:help (help summary)}
       errors (throw (usage-error (first errors)))
@@ -69,11 +77,14 @@
       (and dry-run (not inventory)) (throw (usage-error "--dry-run needs --inventory"))
       (and build inventory) (throw (usage-error "give either --build or --inventory"))
       (and event-loops inventory) (throw (usage-error "--event-loops is for the local cluster; set eventLoops in the deployed nodes' configuration"))
+      (and (or nodes code) inventory) (throw (usage-error "--nodes and --code are for the local cluster"))
+      (and code (< (or nodes 3) (code-widths code)))
+      (throw (usage-error (str "--code " code " needs --nodes " (code-widths code) " or more")))
       :else (merge {:minutes 5
                     :seed (long (rand-int Integer/MAX_VALUE))
                     :faults (vec (keys generator/faults))
                     :workloads (vec (keys core/workloads))}
-                   (when-not inventory {:event-loops 4})
+                   (when-not inventory {:event-loops 4 :nodes 3})
                    options))))
 
 (defn select-faults

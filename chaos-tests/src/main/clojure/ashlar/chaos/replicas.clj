@@ -51,7 +51,7 @@
         (do (await-health!)
             (recur (dec attempts)))))))
 
-(defn- scrub!
+(defn scrub!
   "Runs a deep scrub. Returns whether all intact replicas were equal."
   [cluster]
   (let [node (first (cluster/nodes cluster))
@@ -62,14 +62,14 @@
             (vals (:nodes (cluster/call cluster node :get "/v1/scrub"))))))
 
 (defn final-state
-  "The :replicas of a run. Blocks of deleted snapshots are reclaimed in the background, so a
-  difference counts only if it lasts. If blocks were `damaged?` on purpose, a scrub repairs them
-  first; that must not hide a difference between intact replicas. Calls `await-health!` if a
-  replica is missing."
+  "The :replicas of a run. Blocks of deleted snapshots are reclaimed, and cold ones encoded, in
+  the background, so a difference counts only if it lasts. If blocks were `damaged?` on purpose, a
+  scrub repairs them first; that must not hide a difference between intact replicas. Calls
+  `await-health!` if a replica is missing."
   [cluster volumes damaged? await-health!]
   (let [collect! #(collect-complete cluster volumes await-health!)
         before (collect!)]
     (if (or (equal? before) (and damaged? (not (scrub! cluster))))
       before
-      (or (concurrent/poll 10 #(let [state (collect!)] (when (equal? state) state)))
+      (or (concurrent/poll 30 #(let [state (collect!)] (when (equal? state) state)))
           (collect!)))))

@@ -18,7 +18,8 @@
                    (set (for [{:keys [faults]} (placed 1 300) :when (size? (count faults))
                               fault faults]
                           (:kind fault))))]
-    (is (= (set kinds) (kinds-in #(= 1 %)) (kinds-in #(< 1 %))))
+    (is (= (set kinds) (kinds-in #(= 1 %))))
+    (is (= (disj (set kinds) :lose-disks) (kinds-in #(< 1 %))))
     (is (some (complement :heal-first?) (placed 1 20)))))
 
 (deftest faults-never-destroy-the-last-good-replica
@@ -26,6 +27,7 @@
           [position {:keys [kind] :as fault}] (map-indexed vector faults)]
     (case kind
       :bit-flip (is (= [1] (:nodes fault)))
+      :lose-disks (is (and heal-first? (= 1 (count faults)) (= 2 (count (:nodes fault)))))
       :replace-node (is (and heal-first? (zero? position) (not= [1] (:nodes fault))))
       nil)))
 

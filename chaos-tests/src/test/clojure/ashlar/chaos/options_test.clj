@@ -6,10 +6,12 @@
   (try (f) nil (catch Exception e (when (:usage? (ex-data e)) (ex-message e)))))
 
 (deftest parses-lists-and-numbers
-  (is (= {:minutes 1.5 :seed -3 :faults [:kill :pause] :workloads [:admin] :event-loops 4}
+  (is (= {:minutes 1.5 :seed -3 :faults [:kill :pause] :workloads [:admin] :event-loops 4 :nodes 3}
          (options/parse ["--minutes" "1.5" "--seed=-3" "--faults" "kill, pause,kill"
                          "--workloads" "admin"])))
   (is (= 8 (:event-loops (options/parse ["--event-loops" "8"]))))
+  (is (= "4+2" (:code (options/parse ["--nodes" "6" "--code" "4+2"]))))
+  (is (thrown-with-msg? Exception #"needs --nodes 6" (options/parse ["--code" "4+2"])))
   (is (= [] (:faults (options/parse ["--faults" "none"])))))
 
 (deftest bad-input-is-a-usage-error-with-the-remedy

@@ -22,7 +22,7 @@
                    "\\b(?:NullPointer|ClassCast|\\w*IndexOutOfBounds|ConcurrentModification|Arithmetic)Exception|"
                    "\\b(?:Assertion|OutOfMemory|StackOverflow)Error")))
 
-(def ^:private disk-faults #{:power-loss :power-loss-all :full-disk :bit-flip})
+(def ^:private disk-faults #{:power-loss :power-loss-all :full-disk :bit-flip :lose-disks})
 
 (def ^:private expected
   "With :after, an entry is expected only in a run that had one of these kinds of fault."
@@ -36,7 +36,7 @@
     :after disk-faults
     :pattern #"\A.*(?:failed and takes no more I/O|is taken out: |: leaving the group: )"}
    {:reason "the metadata disk failed or was full"
-    :after (disj disk-faults :bit-flip)
+    :after (disj disk-faults :bit-flip :lose-disks)
     :pattern #"Input/output error|No space left on device|Read-only file system"}])
 
 (defn reader

@@ -29,10 +29,21 @@
 (defn free! [directory]
   (io/delete-file (io/file directory "filler") true))
 
+(defn- device [directory seed]
+  (io/file directory (if (even? seed) "data" "data2")))
+
+(defn destroy!
+  "Empties the payload file and the index of one of two devices."
+  [directory seed]
+  (doseq [^File file (cons (io/file (device directory seed) "blocks")
+                           (file-seq (io/file (device directory seed) "db")))
+          :when (.isFile file)]
+    (spit file "")))
+
 (defn flip-bits!
   "Flips a bit in each of up to 50 blocks that hold data, or once did, on one of two devices."
   [directory seed]
-  (with-open [file (RandomAccessFile. (io/file directory (if (even? seed) "data" "data2") "blocks") "rw")]
+  (with-open [file (RandomAccessFile. (io/file (device directory seed) "blocks") "rw")]
     (let [random (Random. (long seed))
           block (byte-array block-bytes)
           zeros (byte-array block-bytes)

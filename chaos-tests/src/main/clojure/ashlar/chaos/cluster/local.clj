@@ -1,8 +1,7 @@
 (ns ashlar.chaos.cluster.local
-  "A development cluster of three nodes on this machine, with two devices each.
-  As root, each node gets a network
-  namespace and a disk that can lose power. On UCX the nodes share one network namespace, because
-  UCX's shared memory needs that."
+  "A development cluster on this machine, with two devices for each node. As root, each node gets a
+  network namespace and a disk that can lose power. On UCX the nodes share one network namespace,
+  because UCX's shared memory needs that."
   (:require [ashlar.chaos.cluster :as cluster]
             [ashlar.chaos.cluster.disk :as disk]
             [ashlar.chaos.cluster.network :as network]
@@ -111,12 +110,14 @@
 (defn- dev
   "Runs `ashlar dev` on a node's server, or outside all of them."
   (^DevCluster [local] (dev local nil))
-  (^DevCluster [{:keys [^File home work bridged? ^Rack rack subnet first-node] :as local} node]
+  (^DevCluster [local node] (dev local node []))
+  (^DevCluster [{:keys [^File home work bridged? ^Rack rack subnet first-node] :as local} node options]
    (let [prefix (when node
                   (concat (when bridged? (network/prefix node)) (when rack (.prefix rack node))))]
      (DevCluster. (.toPath home) (.toPath (io/file work "cluster"))
                   (DevCluster$Site. (vec prefix) subnet first-node) (int port-offset)
-                  ^java.util.List (node-options local) ^java.util.Map (environment local node)))))
+                  ^java.util.List (into (node-options local) options)
+                  ^java.util.Map (environment local node)))))
 
 (defn- dev! [local node & arguments]
   (.dev (dev local node) ^String/1 (into-array String (concat arguments (node-options local)))))
@@ -206,6 +207,17 @@
                      (:heir (cluster/try-call local heir :get path))))
       (persist! "the removal of" #(or (cluster/try-call local heir :delete path) (gone?))))))
 
+(defn- replace-failed-disk!
+  "The disk is replaced when the node, once started, has reported its failure and then no more."
+  [local node]
+  (let [path (str "/v1/nodes/" node)
+        devices #(:devices (cluster/try-call local node :get path))
+        failed (concurrent/wait-for (str "a failed disk on node " node) 120
+                                    #(:id (first (filter :failure (devices)))))]
+    (concurrent/wait-for (str "the replacement of disk " failed) 300
+                         #(do (cluster/try-call local node :post (str path "/devices/" failed "/replace") {})
+                              (some->> (devices) (not-any? :failure))))))
+
 (defn- inject [{:keys [^Rack rack partitions stutters] :as local} {:keys [id kind nodes seed] :as fault}]
   (let [node (first nodes)]
     (case kind
@@ -225,6 +237,8 @@
                        nodes))
       :full-disk (disk/fill! (node-directory local node))
       :bit-flip (disk/flip-bits! (node-directory local node) seed)
+      :lose-disks (do (kill! local nodes)
+                      (run! #(disk/destroy! (node-directory local %) seed) nodes))
       :replace-node (destroy! local node))))
 
 (defn- undo [{:keys [partitions stutters] :as local} {:keys [id kind nodes]}]
@@ -237,6 +251,7 @@
       :clock-jump (set-clock! local node 0)
       :full-disk (disk/free! (node-directory local node))
       :bit-flip nil
+      :lose-disks (concurrent/in-parallel #(do (start! local %) (replace-failed-disk! local %)) nodes)
       :replace-node (replace! local node))))
 
 (defn- stop-all! [{:keys [processes last-node] :as local}]
@@ -262,15 +277,16 @@
     (delete-tree! work)))
 
 (defn- found! [{:keys [members subnet first-node transport] :as local}]
-  (apply dev! local nil "--no-start" "--devices" devices "--address" (str subnet first-node)
-         "--port-offset" (str port-offset) (when (= :ucx transport) ["--transport" "ucx"]))
+  (apply dev! local nil "--no-start" "--nodes" (str (count @members)) "--devices" devices
+         "--address" (str subnet first-node) "--port-offset" (str port-offset)
+         (when (= :ucx transport) ["--transport" "ucx"]))
   (concurrent/in-parallel #(do (prepare-server! local %) (start! local %)) @members)
-  (.start (dev local)))
+  (.start (dev local nil ["--nodes" (str (count @members))])))
 
 (defn open
   "Starts a cluster of the build in `home`. Its data is in `directory` until it is closed.
   Only what the kinds of fault in `primitives` need is set up. Asking for the logs stops the nodes."
-  [{:keys [home directory isolated? transport event-loops primitives]}]
+  [{:keys [home directory isolated? transport event-loops nodes primitives]}]
   (let [work (.getAbsoluteFile (io/file directory "work"))
         _ (.mkdirs work)
         ;; No discards: replaying that of a full disk's filler would write it as zeros.
@@ -283,7 +299,8 @@
                            :faketime (when (some #{:clock-jump} primitives) (faketime-library))
                            :subnet (if bridged? network/subnet loopback)
                            :first-node (if bridged? network/first-node 1)
-                           :event-loops event-loops :members (atom [1 2 3]) :last-node (atom 3)
+                           :event-loops event-loops
+                           :members (atom (vec (range 1 (inc nodes)))) :last-node (atom nodes)
                            :processes (atom {}) :partitions (atom {}) :stutters (atom {})})]
     (try
       (when isolated? (network/create!))

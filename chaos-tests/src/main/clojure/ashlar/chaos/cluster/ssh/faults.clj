@@ -15,6 +15,7 @@
    :bit-flip "it would damage the data of other volumes"
    :clock-jump "it would expire the trash and scheduled snapshots of other volumes"
    :split "it needs pools of its own, which would change the placement of other replicas"
+   :lose-disks "it would destroy replicas of other volumes"
    :replace-node "it would destroy a replica of every volume"})
 
 (def ^:private service-scripts
