@@ -27,12 +27,14 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Three nodes, as {@code bin/ashlar dev} starts them, at addresses that are rarely in use. */
+/**
+ * Nodes, by default three, as {@code bin/ashlar dev} starts them, at addresses that are rarely in
+ * use.
+ */
 final class AshlarCluster {
     /** The value of the key {@code security} on an installed node. */
     static final String TLS = "{directory: tls}";
 
-    private static final int NODES = 3;
     private static final int PORT_OFFSET = 12000;
     private static final int ISCSI_PORT = 3260 + PORT_OFFSET;
     private static final int NVME_PORT = 4420 + PORT_OFFSET;
@@ -56,6 +58,7 @@ final class AshlarCluster {
     private final Optional<Login> login;
     private final ApiClient client;
     private final String target;
+    private final int nodes;
 
     /** Starts a cluster with a volume {@code demo} of this size, and waits until it is healthy. */
     AshlarCluster(Workplace place, int volumeMebibytes) {
@@ -125,6 +128,7 @@ final class AshlarCluster {
                                 .orElseGet(TlsContexts::none),
                         REQUEST_LIMIT);
         this.target = status().path("target").asString();
+        this.nodes = status().path("nodes").size();
     }
 
     /** The fields of the development cluster's login file that a client needs. */
@@ -144,7 +148,7 @@ final class AshlarCluster {
         }
     }
 
-    private void stop() {
+    void stop() {
         if (Files.isDirectory(directory)) {
             place.run(STOP_LIMIT, List.of(program, "dev", "stop", "--dir", directory.toString()));
         }
@@ -183,7 +187,7 @@ final class AshlarCluster {
 
             @Override
             public List<Long> processes() {
-                return IntStream.rangeClosed(1, NODES).mapToObj(AshlarCluster.this::pid).toList();
+                return IntStream.rangeClosed(1, nodes).mapToObj(AshlarCluster.this::pid).toList();
             }
         };
     }
@@ -232,14 +236,17 @@ final class AshlarCluster {
 
     /** Restarts the last node with an empty disk, and waits until all groups are healthy. */
     Rebuild rebuildNode() {
-        JsonNode last = status().path("nodes").path(NODES - 1);
-        String device = last.path("devices").path(0).path("id").asString();
-        place.run(STOP_LIMIT, onLastNode("stop-node"));
-        replaceDisk(directory.resolve("node" + NODES).resolve("data"), device);
-        await("no group is healthy", () -> groups().path("healthy").asInt() == 0);
-        evictPageCache();
-        long copied = metric(COPIED, NODES - 1);
-        long learners = metric(LEARNERS, NODES - 1);
+        return rebuildNode(LEARNERS, COPIED, this::awaitHealthy);
+    }
+
+    /**
+     * @param begins the counter that rises when the rebuild begins
+     * @param bytes the counter of what is rebuilt
+     */
+    Rebuild rebuildNode(String begins, String bytes, Runnable awaitEnd) {
+        emptyLastNode();
+        long copied = metric(bytes, nodes - 1);
+        long before = metric(begins, nodes - 1);
         Process start = place.start("start-node", onLastNode("start-node"));
         await(
                 "the rebuild begins",
@@ -247,22 +254,45 @@ final class AshlarCluster {
                     if (!start.isAlive() && start.exitValue() != 0) {
                         throw new BenchmarkException(place.said("start-node"));
                     }
-                    return metric(LEARNERS, NODES - 1) > learners;
+                    return metric(begins, nodes - 1) > before;
                 });
         long begun = System.nanoTime();
-        awaitHealthy();
+        awaitEnd.run();
         Duration duration = Duration.ofNanos(System.nanoTime() - begun);
-        return new Rebuild(metric(COPIED, NODES - 1) - copied, duration);
+        return new Rebuild(metric(bytes, nodes) - copied, duration);
     }
 
     /** Stops the last node, and returns the time from its start until all groups are healthy. */
     Duration restartNode() {
-        place.run(STOP_LIMIT, onLastNode("stop-node"));
-        await("no group is healthy", () -> groups().path("healthy").asInt() == 0);
+        stopLastNode();
         long begun = System.nanoTime();
-        place.run(START_LIMIT, onLastNode("start-node"));
+        startLastNode();
         awaitHealthy();
         return Duration.ofNanos(System.nanoTime() - begun);
+    }
+
+    void stopLastNode() {
+        place.run(STOP_LIMIT, onLastNode("stop-node"));
+        await(
+                "the node is out of its groups",
+                () ->
+                        request("GET", "/v1/placement-groups", Map.of())
+                                .valueStream()
+                                .flatMap(group -> group.path("members").valueStream())
+                                .noneMatch(member -> member.asInt() == nodes));
+    }
+
+    void startLastNode() {
+        place.run(START_LIMIT, onLastNode("start-node"));
+    }
+
+    /** Stops the last node, and gives it an empty disk. */
+    private void emptyLastNode() {
+        JsonNode last = status().path("nodes").path(nodes - 1);
+        String device = last.path("devices").path(0).path("id").asString();
+        stopLastNode();
+        replaceDisk(directory.resolve("node" + nodes).resolve("data"), device);
+        evictPageCache();
     }
 
     void awaitHealthy() {
@@ -304,14 +334,15 @@ final class AshlarCluster {
                                 program,
                                 "dev",
                                 verb,
-                                Integer.toString(NODES),
+                                Integer.toString(nodes),
                                 "--dir",
                                 directory.toString()));
         command.addAll(options); // a node's heap is chosen at each start
+        command.removeIf(option -> option.startsWith("--nodes="));
         return command;
     }
 
-    private void await(String what, BooleanSupplier condition) {
+    void await(String what, BooleanSupplier condition) {
         Workplace.await(what, START_LIMIT, condition, () -> groups().toString());
     }
 
@@ -334,20 +365,20 @@ final class AshlarCluster {
 
     /** The metrics of all nodes, one after another. */
     String metrics() {
-        return IntStream.rangeClosed(1, NODES)
+        return IntStream.rangeClosed(1, nodes)
                 .mapToObj(node -> send(node, "GET", "/metrics", Map.of()))
                 .collect(Collectors.joining("\n"));
     }
 
     /** The cumulative heap allocation of all nodes. */
     long heapTakenBytes() {
-        return metric(HEAP_TAKEN, NODES);
+        return metric(HEAP_TAKEN, nodes);
     }
 
-    /** The sum of a counter over the first {@code nodes} nodes. */
-    private long metric(String name, int nodes) {
+    /** The sum of a counter over the first {@code count} nodes. */
+    private long metric(String name, int count) {
         long sum = 0;
-        for (int node = 1; node <= nodes; node++) {
+        for (int node = 1; node <= count; node++) {
             String metrics = send(node, "GET", "/metrics", Map.of());
             sum +=
                     (long)

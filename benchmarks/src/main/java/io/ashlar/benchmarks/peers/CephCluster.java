@@ -11,15 +11,16 @@ import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Ceph with one monitor, one manager and three OSDs, a pool with three copies, and an image that
- * tgt serves over iSCSI.
+ * Ceph with one monitor, one manager, and an image that tgt serves over iSCSI. Its data has three
+ * replicas on three OSDs, or a 4+2 code on six.
  */
 final class CephCluster implements Store {
-    private static final int OSDS = 3;
+
     private static final int GROUPS = 32;
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final Pattern VERSION = Pattern.compile("ceph version ([0-9.]+)");
@@ -33,28 +34,41 @@ final class CephCluster implements Store {
     private final TgtServer target;
 
     CephCluster(Workplace place, int volumeMebibytes) {
+        this(place, volumeMebibytes, false);
+    }
+
+    CephCluster(Workplace place, int volumeMebibytes, boolean isCoded) {
         this.place = place;
         this.debian = new UnpackedDebian(place, "ceph", PACKAGES);
         UUID cluster = UUID.randomUUID();
         configure(cluster, (4L * volumeMebibytes) << 20);
         startMonitor(cluster);
         daemon("ceph-mgr", "x");
-        for (int osd = 0; osd < OSDS; osd++) {
+        for (int osd = 0; osd < (isCoded ? 6 : 3); osd++) {
             startOsd(osd);
         }
         ceph("osd", "pool", "create", "rbd", Integer.toString(GROUPS), Integer.toString(GROUPS));
         ceph("osd", "pool", "application", "enable", "rbd", "rbd");
+        if (isCoded) {
+            createCodedPool();
+        }
         Workplace.await("all of Ceph's groups are clean", START_LIMIT, this::isClean, this::state);
-        debian.run(
-                "rbd",
-                "-c",
-                "/srv/ceph.conf",
-                "create",
-                "--size",
-                Integer.toString(volumeMebibytes),
-                "--image-feature",
-                "layering",
-                "rbd/volume");
+        List<String> create =
+                new ArrayList<>(
+                        List.of(
+                                "rbd",
+                                "-c",
+                                "/srv/ceph.conf",
+                                "create",
+                                "--size",
+                                Integer.toString(volumeMebibytes),
+                                "--image-feature",
+                                "layering",
+                                "rbd/volume"));
+        if (isCoded) {
+            create.add("--data-pool=coded");
+        }
+        debian.run(create.toArray(String[]::new));
         this.target = TgtServer.ofCeph(place, debian, "rbd/volume");
     }
 
@@ -92,12 +106,70 @@ final class CephCluster implements Store {
                         .formatted(cluster, Math.max(osdBytes, 4L << 30));
         try {
             Files.writeString(debian.state().resolve("ceph.conf"), text);
-            for (String directory : List.of("mon", "mgr", "osd0", "osd1", "osd2")) {
+            for (String directory : List.of("mon", "mgr")) {
                 Files.createDirectory(debian.state().resolve(directory));
             }
         } catch (IOException e) {
             throw new BenchmarkException("Ceph cannot be configured: " + e.getMessage());
         }
+    }
+
+    private void createCodedPool() {
+        String groups = Integer.toString(GROUPS);
+        ceph(
+                "osd",
+                "erasure-code-profile",
+                "set",
+                "coded",
+                "k=4",
+                "m=2",
+                "crush-failure-domain=osd");
+        ceph(
+                "osd",
+                "pool",
+                "create",
+                "coded",
+                groups,
+                groups,
+                "erasure",
+                "coded",
+                "--autoscale-mode=off");
+        ceph("osd", "pool", "set", "coded", "allow_ec_overwrites", "true");
+        ceph("osd", "pool", "application", "enable", "coded", "rbd");
+    }
+
+    /** What the coded pool takes on all OSDs, as of their last reports. */
+    long codedBytes() {
+        return json("df")
+                .path("pools")
+                .valueStream()
+                .filter(pool -> pool.path("name").asString().equals("coded"))
+                .mapToLong(pool -> pool.path("stats").path("bytes_used").asLong())
+                .sum();
+    }
+
+    /** Empties the caches of the OSDs that run. They bypass the page cache. */
+    void dropCaches() {
+        for (int osd = 0; osd < daemons.size() - 2; osd++) {
+            ceph("tell", "osd." + osd, "cache", "drop");
+        }
+    }
+
+    void stopLastOsd() {
+        Workplace.end(daemons.removeLast());
+        Workplace.await(
+                "Ceph has found the OSD down",
+                START_LIMIT,
+                () -> json("osd", "stat").path("num_up_osds").asInt() == daemons.size() - 2,
+                this::state);
+    }
+
+    private JsonNode json(String... arguments) {
+        String said =
+                ceph(
+                        Stream.concat(Stream.of(arguments), Stream.of("--format", "json"))
+                                .toArray(String[]::new));
+        return JsonMapper.shared().readTree(said.substring(said.indexOf('{')));
     }
 
     private void startMonitor(UUID cluster) {
@@ -120,6 +192,7 @@ final class CephCluster implements Store {
     private void startOsd(int number) {
         String id = Integer.toString(number);
         String identity = UUID.randomUUID().toString();
+        place.run(START_LIMIT, List.of("mkdir", debian.state().resolve("osd" + id).toString()));
         ceph("osd", "new", identity);
         debian.run("ceph-osd", "-c", "/srv/ceph.conf", "-i", id, "--mkfs", "--osd-uuid", identity);
         daemon("ceph-osd", id);
@@ -142,9 +215,7 @@ final class CephCluster implements Store {
                 throw new BenchmarkException("a daemon of Ceph's has ended; " + state());
             }
         }
-        String said = ceph("status", "--format", "json");
-        JsonNode groups =
-                JsonMapper.shared().readTree(said.substring(said.indexOf('{'))).path("pgmap");
+        JsonNode groups = json("status").path("pgmap");
         int clean = 0;
         for (JsonNode state : groups.path("pgs_by_state")) {
             if (state.path("state_name").asString().equals("active+clean")) {
