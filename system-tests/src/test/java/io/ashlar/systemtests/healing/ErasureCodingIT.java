@@ -131,6 +131,9 @@ final class ErasureCodingIT {
         String key = " --key-file " + files.resolve("key");
         run("backup repository add offsite " + repository + key);
         run("backup policy set nightly test,pay --repository offsite --at 02:00 --wait");
+        write("pay", 20 * MIB, 2 * MIB);
+        awaitEncoded(2L * VOLUME_BYTES + 34 * MIB, 0.01);
+        run("backup run nightly --wait"); // incremental, of changes that are encoded already
         for (String volume : List.of("test", "pay")) {
             Path image = files.resolve(volume + ".img");
             Program.run(
