@@ -139,7 +139,8 @@ final class DevCluster {
             throw CliException.failed(
                     "the cluster in " + directory + " is open and running; stop it first");
         }
-        security.enable();
+        // The nodes of a new cluster that do not vote get their certificates when they join.
+        security.enable(isFounded() ? settings.total() : settings.nodes());
     }
 
     /**

@@ -41,13 +41,13 @@ record DevSecurity(Path directory, DevSettings settings) {
     /**
      * Gives all nodes credentials, unless the cluster is secure already. No node may be running.
      */
-    void enable() throws IOException {
+    void enable(int nodes) throws IOException {
         if (isSecure()) {
             return;
         }
         var authority = CertificateAuthority.create(settings.cluster(), Instant.now());
         String token = Secrets.newApiToken();
-        for (int node = 1; node <= settings.total(); node++) {
+        for (int node = 1; node <= nodes; node++) {
             var keys = CertificateAuthority.newKeyPair();
             write(node, new TlsFiles(authority, keys, Optional.empty()), token);
         }

@@ -45,7 +45,7 @@ class DevNodeTest {
     @Test
     void keepsTheChosenTransportUntilAnotherIsChosen() throws Exception {
         DevNode node = new DevNode(SETTINGS, directory, 2);
-        new DevSecurity(directory, SETTINGS).enable();
+        new DevSecurity(directory, SETTINGS).enable(SETTINGS.total());
         new DevTransport(directory).choose("ucx");
         node.prepare(true);
         Path file = directory.resolve("node2/node.yaml");

@@ -222,7 +222,8 @@ final class RecoveryIT {
         site.kill(2, 3);
         site.erase(3, "metadata", "etc", "disk");
         site.follow(LOST_MAJORITY);
-        site.follow(FORMER_VOTER, 2);
+        site.run(2, "ashlar node rejoin").orThrow();
+        site.start(2);
         site.verify("db", db);
     }
 
