@@ -80,7 +80,7 @@ public final class PoolCommand {
                             names = "--code",
                             paramLabel = "4+2|2+2|2+1|none",
                             description =
-                                    "Erasure-code cold data, with so many data and parity fragments, each in its own failure domain. 'none' decodes it.")
+                                    "Erasure code for cold data, as data+parity fragments, each in its own failure domain. 'none' decodes it.")
                     @Nullable String code,
             @Option(
                             names = "--cold-after",

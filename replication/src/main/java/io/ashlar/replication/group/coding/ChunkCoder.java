@@ -43,7 +43,7 @@ final class ChunkCoder {
     /** Fewer blocks stay replicated, or a quarter of a small chunk. */
     private static final int STRIPE_BLOCKS_MIN = 64;
 
-    /** A round holds about so many blocks in memory. */
+    /** Soft limit of the blocks that a round holds in memory. */
     private static final int ROUND_BLOCKS = 1024;
 
     /** Entries that are appended before a commit is awaited. */

@@ -173,8 +173,8 @@ final class ChunkScan {
                 chunk -> {
                     found.put(next, chunk.all());
                     if (chunk.isLost()) {
-                        // Any block may have data. Whoever reads them gets an error, and not an
-                        // incomplete copy.
+                        // The stripe map is lost, so report all blocks as allocated. A copy then
+                        // fails with a read error instead of omitting data.
                         BitSet all = new BitSet();
                         all.set(0, volume.chunkBytes() / Sizes.BLOCK_BYTES);
                         results.add(new ChunkChanges(index, all, new BitSet()));
