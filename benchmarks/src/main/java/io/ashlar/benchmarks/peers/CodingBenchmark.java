@@ -11,13 +11,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Six nodes with a server's settings, with one volume in a replicated pool and one in a 4+2 pool.
+ * Six nodes with a server's settings, and a replicated pool beside a 4+2 pool. Each pool has one
+ * volume for reads and one for writes.
  */
 @Command(
         name = "bin/test bench coding",
@@ -29,6 +32,7 @@ final class CodingBenchmark implements Runnable {
     private static final int MEBIBYTES = 512;
     private static final long BYTES = (long) MEBIBYTES << 20;
     private static final int SECONDS = 2;
+    private static final int DECODING_WARM_UP_SECONDS = 15;
 
     /** A restarted node would otherwise wait for two minutes before its rebuild. */
     private static final String CONFIGURATION = AshlarCluster.TLS + "\nwarmUpSeconds: 0";
@@ -39,15 +43,16 @@ final class CodingBenchmark implements Runnable {
             List.of(new Load("readonce", 4096, 1), new Load("readonce", 256 << 10, 8));
 
     @Option(names = "--rounds", description = "Per row; default: ${DEFAULT-VALUE}.")
-    private int rounds = 3;
+    private int rounds = 5;
 
-    @Option(
-            names = "--warm-up",
-            description = "Seconds per row and pool; default: ${DEFAULT-VALUE}.")
-    private int warmUpSeconds = 10;
+    @Option(names = "--warm-up", description = "Seconds at most; default: ${DEFAULT-VALUE}.")
+    private int warmUpSeconds = 600;
 
     @Option(names = "--no-ceph", description = "Leaves Ceph out.")
     private boolean isWithoutCeph;
+
+    @Option(names = "--no-ashlar", description = "Measures only Ceph.")
+    private boolean isWithoutAshlar;
 
     public static void main(String[] arguments) {
         System.exit(Programs.run(new CodingBenchmark(), arguments));
@@ -61,7 +66,9 @@ final class CodingBenchmark implements Runnable {
         try (Workplace place =
                 new Workplace(Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath())) {
             Initiator initiator = new Initiator(place, false);
-            measureAshlar(place, initiator);
+            if (!isWithoutAshlar) {
+                measureAshlar(place, initiator);
+            }
             if (!isWithoutCeph) {
                 measureCeph(place, initiator);
             }
@@ -78,45 +85,81 @@ final class CodingBenchmark implements Runnable {
                         CONFIGURATION,
                         List.of("--nodes=" + NODES, "--heap", "2g"));
         cluster.createPool("coded", cluster.groupCount());
-        cluster.create("coded", MEBIBYTES, Map.of("pool", "coded"));
-        List<Store> both = List.of(cluster.volume("demo"), cluster.volume("coded"));
-        both.forEach(store -> initiator.fill(store.lun()));
-        System.out.println(both.getFirst().version() + ": replicated, then 4+2");
-
-        printRate("encoding", BYTES, encode(cluster));
+        initiator.fill(cluster.volume("demo").lun());
+        List<Store> cold =
+                List.of(cluster.volume("demo"), filled(cluster, initiator, "cold", "coded"));
+        List<Store> hot =
+                List.of(
+                        filled(cluster, initiator, "hot", "default"),
+                        filled(cluster, initiator, "hot-coded", "coded"));
+        System.out.println(cold.getFirst().version() + ": replicated, then 4+2");
+        encode(cluster, 2 * BYTES);
         System.out.printf(
                 Locale.ROOT,
                 "space: %.2f, %.2f%n",
-                space(cluster, "default"),
-                space(cluster, "coded"));
-        compare("healthy", READS, initiator, both, cluster::evictPageCache);
+                space(cluster, "default") / (2 * BYTES),
+                space(cluster, "coded") / (2 * BYTES));
+
+        warmUp(initiator, cold, hot);
+        compare("healthy", READS, initiator, cold, cluster::evictPageCache);
+        compare("healthy", WRITES, initiator, hot, () -> {});
+        cluster.request("DELETE", "/v1/volumes/hot?now=true", Map.of());
+        cluster.request("DELETE", "/v1/volumes/hot-coded?now=true", Map.of());
+        cluster.await("the deleted volume is freed", () -> encodedBytes(cluster) <= BYTES);
+        filled(cluster, initiator, "fresh", "coded");
+        printRate("encoding", BYTES, encode(cluster, 2 * BYTES));
+
         cluster.stopLastNode();
-        compare("degraded", READS, initiator, both, cluster::evictPageCache);
+        READS.forEach(load -> initiator.run(cold.getLast().lun(), load, DECODING_WARM_UP_SECONDS));
+        compare("degraded", READS, initiator, cold, cluster::evictPageCache);
         cluster.startLastNode();
         cluster.awaitHealthy();
-        compare("healthy", WRITES, initiator, both, () -> {});
-
-        encode(cluster);
         measureRebuilds(cluster);
         cluster.stop();
     }
 
+    private static Store filled(
+            AshlarCluster cluster, Initiator initiator, String name, String pool) {
+        cluster.create(name, MEBIBYTES, Map.of("pool", pool));
+        Store volume = cluster.volume(name);
+        initiator.fill(volume.lun());
+        return volume;
+    }
+
+    private void warmUp(Initiator initiator, List<Store> cold, List<Store> hot) {
+        Supplier<List<Double>> pass =
+                () ->
+                        Stream.concat(rates(initiator, READS, cold), rates(initiator, WRITES, hot))
+                                .toList();
+        System.out.println(WarmUp.run(cold.getFirst(), warmUpSeconds, pass));
+    }
+
+    private static Stream<Double> rates(Initiator initiator, List<Load> loads, List<Store> stores) {
+        return loads.stream()
+                .flatMap(load ->
+                        stores.stream()
+                                .map(store -> rate(initiator.run(store.lun(), load, SECONDS))));
+    }
+
+    private static double rate(Initiator.Report report) {
+        return report.operations() / report.seconds();
+    }
+
     /**
-     * Returns the time from the first stripe to the last. Afterwards the pool has the default cold
-     * time.
+     * Returns the time from the first new stripe until {@code bytes} are encoded. Afterwards the
+     * pool has the default cold time.
      */
-    private static Duration encode(AshlarCluster cluster) {
+    private static Duration encode(AshlarCluster cluster, long bytes) {
+        long before = encodedBytes(cluster);
         cluster.request("PUT", "/v1/pools/coded/settings", Map.of("code", "4+2", "coldSeconds", 1));
-        cluster.await(
-                "encoding begins",
-                () -> capacity(cluster, "coded").path("encoded").path("liveBytes").asLong() > 0);
+        cluster.await("encoding begins", () -> encodedBytes(cluster) > before);
         long begun = System.nanoTime();
         cluster.await(
                 "all data is encoded",
                 () -> {
                     Workplace.sleep(Duration.ofMillis(200));
                     JsonNode pool = capacity(cluster, "coded");
-                    return pool.path("encoded").path("liveBytes").asLong() > 0.99 * BYTES
+                    return pool.path("encoded").path("liveBytes").asLong() > 0.99 * bytes
                             && pool.path("replicatedBytes").asLong() < 0.01 * BYTES;
                 });
         Duration duration = Duration.ofNanos(System.nanoTime() - begun);
@@ -137,6 +180,10 @@ final class CodingBenchmark implements Runnable {
         printRate("rebuild of fragments", fragments.bytes(), fragments.duration());
     }
 
+    private static long encodedBytes(AshlarCluster cluster) {
+        return capacity(cluster, "coded").path("encoded").path("liveBytes").asLong(0);
+    }
+
     private static int groupsLeft(AshlarCluster cluster) {
         return cluster.request("GET", "/v1/pools/coded", Map.of())
                 .path("coding")
@@ -153,12 +200,11 @@ final class CodingBenchmark implements Runnable {
                 .orElseThrow();
     }
 
-    /** The stored blocks, with the stripe maps, relative to the volume. */
+    /** The stored blocks, with the stripe maps. */
     private static double space(AshlarCluster cluster, String pool) {
         JsonNode found = capacity(cluster, pool);
-        return (found.path("replicas").asDouble() * found.path("replicatedBytes").asLong()
-                        + found.path("encoded").path("fragmentBytes").asLong(0))
-                / BYTES;
+        return found.path("replicas").asDouble() * found.path("replicatedBytes").asLong()
+                + found.path("encoded").path("fragmentBytes").asLong(0);
     }
 
     private void measureCeph(Workplace place, Initiator initiator) {
@@ -167,6 +213,7 @@ final class CodingBenchmark implements Runnable {
         System.out.println(ceph.version() + ": 4+2");
         compare("healthy", READS, initiator, List.of(ceph), ceph::dropCaches);
         System.out.printf(Locale.ROOT, "space: %.2f%n", ceph.codedBytes() / (double) BYTES);
+        WRITES.forEach(load -> initiator.run(ceph.lun(), load, SECONDS));
         compare("healthy", WRITES, initiator, List.of(ceph), () -> {});
         ceph.stopLastOsd();
         compare("degraded", READS, initiator, List.of(ceph), ceph::dropCaches);
@@ -181,11 +228,7 @@ final class CodingBenchmark implements Runnable {
             Runnable beforeRound) {
         for (Load load : loads) {
             Map<Store, List<Initiator.Report>> reports = new LinkedHashMap<>();
-            for (Store store : stores) {
-                initiator.run(
-                        store.lun(), load, store instanceof CephCluster ? SECONDS : warmUpSeconds);
-                reports.put(store, new ArrayList<>());
-            }
+            stores.forEach(store -> reports.put(store, new ArrayList<>()));
             for (int round = 0; round < rounds; round++) {
                 beforeRound.run();
                 for (Store store : round % 2 == 0 ? stores : stores.reversed()) {
@@ -206,8 +249,7 @@ final class CodingBenchmark implements Runnable {
     }
 
     private static String summary(List<Initiator.Report> reports) {
-        List<Double> rates =
-                reports.stream().map(report -> report.operations() / report.seconds()).toList();
+        List<Double> rates = reports.stream().map(CodingBenchmark::rate).toList();
         return String.format(
                 Locale.ROOT,
                 "%,.0f/s (%,.0f to %,.0f), median %,.0f us",

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,32 +76,12 @@ final class Comparison {
         }
         Store store = subjects.getFirst().store;
         int seconds = Math.ceilDiv(Math.min(PASS_SECONDS_MIN, secondsMax), steps.size());
-        WarmUp warmUp = new WarmUp();
-        long begun = System.nanoTime();
-        boolean isSteady;
-        double compilerShare;
-        long elapsed;
-        int passes = 0;
-        do {
-            ThreadTimes before = ThreadTimes.of(store.processes());
-            List<Double> rates = new ArrayList<>();
-            steps.forEach(step -> rates.add(once(step.subject, step.row, seconds).perSecond()));
-            compilerShare = ThreadTimes.of(store.processes()).since(before).compilerShare();
-            isSteady = warmUp.isSteadyAfter(rates, compilerShare);
-            elapsed = Duration.ofNanos(System.nanoTime() - begun).toSeconds();
-            passes++;
-        } while (!isSteady && elapsed + elapsed / passes <= secondsMax);
-        String outcome =
-                "%s after %s s of warm-up%s"
-                        .formatted(
-                                isSteady ? "steady" : Publishable.NOT_STEADY,
-                                elapsed,
-                                compilerShare == 0
-                                        ? ""
-                                        : ", JIT at "
-                                                + Math.round(100 * compilerShare)
-                                                + " % of the CPU time");
-        return noteWarmUp(subjects, outcome);
+        Supplier<List<Double>> pass =
+                () ->
+                        steps.stream()
+                                .map(step -> once(step.subject, step.row, seconds).perSecond())
+                                .toList();
+        return noteWarmUp(subjects, WarmUp.run(store, secondsMax, pass));
     }
 
     private String noteWarmUp(List<Subject> subjects, String outcome) {

@@ -1,6 +1,8 @@
 package io.ashlar.benchmarks.peers;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Decides, from repeated passes over the same loads, when a store's rate has stopped rising. */
 final class WarmUp {
@@ -11,6 +13,38 @@ final class WarmUp {
     private static final double COMPILER_SHARE_MAX = 0.05;
 
     private double best;
+
+    /**
+     * Repeats a pass until the store is warm or the time is over, and returns a description of the
+     * outcome.
+     *
+     * @param pass runs each load once, and returns their rates
+     */
+    static String run(Store store, int secondsMax, Supplier<List<Double>> pass) {
+        WarmUp warmUp = new WarmUp();
+        long begun = System.nanoTime();
+        boolean isSteady;
+        double compilerShare;
+        long elapsed;
+        int passes = 0;
+        do {
+            ThreadTimes before = ThreadTimes.of(store.processes());
+            List<Double> rates = pass.get();
+            compilerShare = ThreadTimes.of(store.processes()).since(before).compilerShare();
+            isSteady = warmUp.isSteadyAfter(rates, compilerShare);
+            elapsed = Duration.ofNanos(System.nanoTime() - begun).toSeconds();
+            passes++;
+        } while (!isSteady && elapsed + elapsed / passes <= secondsMax);
+        return "%s after %s s of warm-up%s"
+                .formatted(
+                        isSteady ? "steady" : Publishable.NOT_STEADY,
+                        elapsed,
+                        compilerShare == 0
+                                ? ""
+                                : ", JIT at "
+                                        + Math.round(100 * compilerShare)
+                                        + " % of the CPU time");
+    }
 
     /**
      * Records a pass, and returns whether the store is warm.
