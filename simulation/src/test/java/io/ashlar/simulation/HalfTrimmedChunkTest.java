@@ -2,24 +2,17 @@ package io.ashlar.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.Check;
-import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.volumes.VolumeCommand;
-import io.ashlar.replication.PgReply;
-import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.world.SimWorld;
-import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -80,24 +73,7 @@ final class HalfTrimmedChunkTest {
                                 -1));
         VolumeId volume = new VolumeId(((Outcome.Applied) made).value());
         PgConfig group = cluster.log().newest().placementGroups().values().iterator().next();
-        byte[] bytes = new byte[Sizes.BLOCK_BYTES];
-        Arrays.fill(bytes, (byte) 7);
-        Payload data = Payload.of(bytes);
-        AtomicReference<PgReply> reply = new AtomicReference<>();
-        tools.groups()
-                .submit(
-                        new PgRequest.Write(
-                                group.id(),
-                                1,
-                                new ChunkId(volume, ChunkId.FIRST_LAYER, 0),
-                                0,
-                                data,
-                                Blocks.checksummed(data).checksums()),
-                        tools.shard(),
-                        reply::set);
-        assertThat(world.runUntil(() -> reply.get() != null, LONG)).isTrue();
-        assertThat(reply.get()).isInstanceOf(PgReply.Done.class);
-
+        FirstChunk.write(cluster, group, volume, Sizes.BLOCK_BYTES);
         List<NodeId> secondaries =
                 group.members().keySet().stream()
                         .filter(node -> !node.equals(group.primary()))

@@ -3,29 +3,23 @@ package io.ashlar.simulation.coding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.chunkstore.Blocks;
-import io.ashlar.common.ChunkId;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.volumes.VolumeCommand;
-import io.ashlar.replication.PgReply;
-import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
+import io.ashlar.simulation.FirstChunk;
 import io.ashlar.simulation.Options;
 import io.ashlar.simulation.ReplicationProgram;
 import io.ashlar.simulation.SimulatedCluster;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.world.SimWorld;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -98,23 +92,7 @@ final class StaleOfferTest {
                                 tools.process().id(),
                                 -1));
         VolumeId volume = new VolumeId(((Outcome.Applied) made).value());
-        byte[] bytes = new byte[CHUNK_BYTES];
-        Arrays.fill(bytes, (byte) 7);
-        Payload data = Payload.of(bytes);
-        AtomicReference<PgReply> reply = new AtomicReference<>();
-        tools.groups()
-                .submit(
-                        new PgRequest.Write(
-                                group.id(),
-                                1,
-                                new ChunkId(volume, ChunkId.FIRST_LAYER, 0),
-                                0,
-                                data,
-                                Blocks.checksummed(data).checksums()),
-                        tools.shard(),
-                        reply::set);
-        assertThat(cluster.world().runUntil(() -> reply.get() != null, STALE_NANOS)).isTrue();
-        assertThat(reply.get()).isInstanceOf(PgReply.Done.class);
+        FirstChunk.write(cluster, group, volume, CHUNK_BYTES);
         return volume;
     }
 }

@@ -440,6 +440,35 @@ final class MirrorIT {
         assertCopiesEqual(VOLUMES);
     }
 
+    @Test
+    @Order(11)
+    void erasureCodedAndCompressedDataIsMirrored() throws Exception {
+        for (MirrorSite site : List.of(north, south)) {
+            site.run(
+                    "ashlar pool set default --compression lz4 --code 2+1 --cold-after 2s --force");
+        }
+        north.run("ashlar mirror pause shop");
+        north.writeRandom("db", MIB, 24 * MIB);
+        north.io("logs", "write -P 7 4M 8M").orThrow();
+        awaitEncoded(north, 32 * MIB);
+
+        north.run("ashlar mirror resume shop");
+
+        assertCopiesEqual(VOLUMES);
+        awaitEncoded(south, 32 * MIB);
+        north.writeRandom("db", 5 * MIB + 512, MIB); // into the stripes of both
+        assertCopiesEqual(VOLUMES);
+    }
+
+    private static void awaitEncoded(MirrorSite site, long bytes) throws Exception {
+        Waiting.until(
+                "the data is encoded",
+                MirrorSite.TIMEOUT,
+                () ->
+                        site.api().get("/v1/capacity").at("/pools/0/encoded/liveBytes").asLong()
+                                >= bytes);
+    }
+
     /** A development node has no /etc/ashlar, so the play supplies the connection. */
     private static String play(MirrorSite site, String rpo) throws Exception {
         JsonNode login = JsonMapper.shared().readTree(site.loginFile());
