@@ -341,6 +341,23 @@ paths:
       responses:
         '200': {description: The new state, content: {application/json: {schema: {$ref: '#/components/schemas/DeviceState'}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/nodes/{node}/devices/{device}/settings:
+    parameters:
+      - {$ref: '#/components/parameters/Node'}
+      - {name: device, in: path, required: true, description: Id of a working device, schema: {type: string, format: uuid}}
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: setDevice
+      tags: [nodes]
+      summary: Set the class of a device.
+      description: Replicas and fragments of pools that need another class leave it. Needs format version 3.
+      x-ashlar-audit: set the class of disk {device} of node {node} to {deviceClass}
+      x-ashlar-role: admin
+      x-ashlar-verbs: [device set]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/DeviceSettings'}}}}
+      responses:
+        '200': {description: The new settings, content: {application/json: {schema: {$ref: '#/components/schemas/DeviceSettings'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/nodes/{node}/devices/{device}/replace:
     parameters:
       - {$ref: '#/components/parameters/Node'}
@@ -1900,6 +1917,22 @@ paths:
       responses:
         '200': {description: Mappings, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Mapping'}}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/hosts/{host}/settings:
+    parameters: [{$ref: '#/components/parameters/Host'}]
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: setHost
+      tags: [hosts]
+      summary: Set the site of a host.
+      description: Its optimized paths, and the owners of its volumes, are then in that site. Needs format version 3.
+      x-ashlar-audit: set the site of host {host} to {site}
+      x-ashlar-role: operator
+      x-ashlar-projects: true
+      x-ashlar-verbs: [host set]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/HostSettings'}}}}
+      responses:
+        '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/hosts/{host}/fence:
     parameters: [{$ref: '#/components/parameters/Host'}]
     put:
@@ -2756,6 +2789,7 @@ components:
         filling: {$ref: '#/components/schemas/Filling'}
         silent: {type: array, items: {type: integer}, description: 'Nodes that do not respond, and are not counted'}
         loss: {anyOf: [{$ref: '#/components/schemas/Loss'}, {type: 'null'}]}
+        deviceClasses: {type: [array, 'null'], items: {$ref: '#/components/schemas/ClassCapacity'}, description: Absent unless the devices have different classes}
     PoolCapacity:
       type: object
       required: [name, replicas, usedBytes, promisedBytes, trashBytes, leftBytes]
@@ -2768,6 +2802,15 @@ components:
         leftBytes: {type: integer, format: int64, description: What hosts could still write to this pool alone before its first node is full}
         replicatedBytes: {type: [integer, 'null'], format: int64, description: 'An estimate of the data that is replicated, counted once'}
         encoded: {anyOf: [{$ref: '#/components/schemas/EncodedSpace'}, {type: 'null'}], description: Absent if all its data is replicated}
+    ClassCapacity:
+      type: object
+      required: [name, devices, capacityBytes, usedBytes, leftBytes]
+      properties:
+        name: {type: string}
+        devices: {type: integer}
+        capacityBytes: {type: integer, format: int64}
+        usedBytes: {type: integer, format: int64}
+        leftBytes: {type: integer, format: int64}
     DomainCapacity:
       type: object
       required: [name, nodes, capacityBytes, usedBytes, promisedBytes, leftBytes]
@@ -2811,6 +2854,7 @@ components:
         seconds: {type: integer, format: int64}
         deviceAvailableBytes: {type: [object, 'null'], additionalProperties: {type: integer, format: int64}, description: '`availableBytes` of each working device, by its id'}
         encoded: {type: [object, 'null'], x-ashlar-keys: Integer, additionalProperties: {$ref: '#/components/schemas/EncodedSpace'}, description: 'The stripes of the groups of which it is primary, by pool id'}
+        deviceClasses: {type: [array, 'null'], items: {$ref: '#/components/schemas/ClassCapacity'}}
     Audit:
       type: object
       required: [index, time, address, node, action]
@@ -2962,6 +3006,8 @@ components:
         links: {type: [array, 'null'], items: {$ref: '#/components/schemas/DataLink'}, description: Its outgoing data streams that are up}
         build: {anyOf: [{$ref: '#/components/schemas/Build'}, {type: 'null'}]}
         fragments: {type: [boolean, 'null'], description: 'True if it may have fragments of erasure-coded data, or absent'}
+        witness: {type: [boolean, 'null'], description: 'True if it only votes, or absent'}
+        site: {type: [string, 'null'], description: Absent if it is in none}
     DataLink:
       type: object
       description: What carries a node's data stream to another node. Counts are since the node started.
@@ -3006,6 +3052,18 @@ components:
         replicas: {type: [integer, 'null'], description: In-sync replicas on it}
         draining: {type: [boolean, 'null'], description: Whether its replicas move to the node's other devices}
         fragments: {type: [boolean, 'null'], description: 'True if it may have fragments of erasure-coded data, or absent'}
+        deviceClass: {type: [string, 'null'], description: '`nvme`, `ssd` or `hdd`; absent before format version 3'}
+        indexDirectory: {type: [string, 'null'], description: 'Where its index and journal are, if not in `directory`'}
+    DeviceSettings:
+      type: object
+      additionalProperties: false
+      properties:
+        deviceClass: {type: [string, 'null'], description: '`nvme`, `ssd`, `hdd`, or `auto` for the configured or detected class'}
+    HostSettings:
+      type: object
+      additionalProperties: false
+      properties:
+        site: {type: [string, 'null'], description: Empty for none}
     DeviceState:
       type: object
       additionalProperties: false
@@ -3244,6 +3302,7 @@ components:
         address: {type: [string, 'null'], description: Required. IP address of the node's API}
         publicKey: {type: [string, 'null'], description: 'Required. An EC key, in PEM'}
         replace: {type: [boolean, 'null'], description: 'Accept an id that is in use, and revoke its former key'}
+        witness: {type: [boolean, 'null'], description: 'True for a witness, which gets no cluster keys'}
     Joined:
       type: object
       x-ashlar-secret: true
@@ -3352,6 +3411,7 @@ components:
         explicitAlua: {type: [boolean, 'null'], description: Whether hosts may also move volumes}
         trashSeconds: {type: [integer, 'null'], format: int64, description: How long volumes deleted from now on can be restored; 0 disables the trash}
         voters: {type: [integer, 'null'], description: 'How many nodes vote in Raft: 1, 3, 5 or 7; 0 for three, or as many as vote already. A change needs format version 2'}
+        preferredSite: {type: [string, 'null'], description: 'The site that continues if only the link between two sites fails; empty for the first by name'}
     Pool:
       type: object
       required: [id, name, placementGroups, replicas, inSyncMin, compression, volumes]
@@ -3366,6 +3426,7 @@ components:
         volumes: {type: integer}
         qos: {anyOf: [{$ref: '#/components/schemas/Qos'}, {type: 'null'}]}
         coding: {anyOf: [{$ref: '#/components/schemas/PoolCoding'}, {type: 'null'}], description: Absent if all its data is replicated}
+        layout: {anyOf: [{$ref: '#/components/schemas/PoolLayout'}, {type: 'null'}], description: Absent if it may use any node and device}
     PoolCoding:
       type: object
       required: [coldSeconds, groupsLeft]
@@ -3470,15 +3531,25 @@ components:
         bytes: {type: integer, format: int64}
         nanos: {type: integer, format: int64, description: Total latency at the owner}
         buckets: {type: array, items: {type: integer, format: int64}, description: Pairs of a bucket number and its count}
+    PoolLayout:
+      type: object
+      required: [sites, misplacedGroups]
+      properties:
+        sites: {type: array, items: {type: string}, description: 'Empty for any nodes. Two sites each have half of the replicas, and the first has the primaries'}
+        deviceClass: {type: [string, 'null'], description: Of the devices for its replicas; absent for any}
+        fragmentClass: {type: [string, 'null'], description: Of the devices for its fragments; absent for that of its replicas}
+        misplacedGroups: {type: integer, description: Groups with a replica that has yet to move into this layout}
     CreatePool:
       type: object
       additionalProperties: false
       properties:
         name: {type: [string, 'null']}
         placementGroups: {type: [integer, 'null'], description: 'A power of two; 64 if absent'}
-        replicas: {type: [integer, 'null'], description: 3 if absent}
-        inSyncMin: {type: [integer, 'null'], description: 'If absent, one less than replicas, and at least 1'}
+        replicas: {type: [integer, 'null'], description: 'If absent, 3; on two servers with a witness 2; in two sites 4, or 2 if one has a single failure domain'}
+        inSyncMin: {type: [integer, 'null'], description: 'If absent, one less than replicas, and at least 1; in two sites, half'}
         compression: {type: [string, 'null'], description: 'lz4 or none; none if absent'}
+        sites: {type: [array, 'null'], items: {type: string}, description: 'One site, two, or empty for any nodes. If absent, both sites of a cluster that has two'}
+        deviceClass: {type: [string, 'null'], description: '`nvme`, `ssd`, `hdd` or `any`'}
     PoolSettings:
       type: object
       additionalProperties: false
@@ -3490,6 +3561,9 @@ components:
         code: {type: [string, 'null'], description: 'The erasure code for cold data: `4+2`, `2+2`, `2+1`, or `none` to decode'}
         coldSeconds: {type: [integer, 'null'], format: int64, description: How long data must be unchanged before it is encoded; at first an hour}
         force: {type: [boolean, 'null'], description: Accept a code and replicas that survive different numbers of failures}
+        sites: {type: [array, 'null'], items: {type: string}, description: 'One site, two, or empty for any nodes'}
+        deviceClass: {type: [string, 'null'], description: 'For its replicas: `nvme`, `ssd`, `hdd` or `any`'}
+        fragmentClass: {type: [string, 'null'], description: 'For its fragments: `nvme`, `ssd`, `hdd`, or `same` as for its replicas'}
     Group:
       type: object
       required: [id, health, epoch, primary, members, targets]
@@ -3983,6 +4057,7 @@ components:
         tls: {type: [boolean, 'null'], description: Whether it must connect over NVMe with TLS}
         fenced: {type: [boolean, 'null'], description: 'True if it has no access to any volume, or absent'}
         project: {type: [string, 'null'], description: 'Absent if it is in none, and for that project''s own tokens'}
+        site: {type: [string, 'null'], description: Absent if it is in none}
     CreateHost:
       type: object
       additionalProperties: false
@@ -4096,6 +4171,7 @@ components:
       properties:
         weight: {type: [integer, 'null'], description: 0 for the capacity of its devices in GiB}
         failureDomain: {type: [string, 'null'], description: Empty for the one in its configuration}
+        site: {type: [string, 'null'], description: Empty for the one in its configuration}
     InvitePeer:
       type: object
       description: A request for an invitation.

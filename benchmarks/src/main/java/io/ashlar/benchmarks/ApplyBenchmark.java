@@ -174,7 +174,8 @@ public final class ApplyBenchmark {
                         state.mappingBook().withModes(modes),
                         state.projects(),
                         state.backups(),
-                        state.mirrors());
+                        state.mirrors(),
+                        state.sites());
     }
 
     public static void main(String[] arguments) {

@@ -6,7 +6,9 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +135,16 @@ public interface ChunkDevice extends AutoCloseable {
             Collection<Integer> pools, Executor executor, Consumer<SortedMap<Integer, Long>> done);
 
     Space space();
+
+    /** Where its index and journal are, if on another disk. */
+    default Optional<Path> indexDirectory() {
+        return Optional.empty();
+    }
+
+    /** The class that its disk appears to have. */
+    default DeviceClass detectedClass() {
+        return DeviceClass.SSD;
+    }
 
     /**
      * Returns the bytes of queued writes, rounded up for small ones. Called frequently, from any

@@ -325,8 +325,8 @@ public final class RamVolumeService implements VolumeService {
             }
 
             @Override
-            public SortedMap<NodeId, PathState> paths(VolumeId volume) {
-                return all.paths(volume);
+            public SortedMap<NodeId, PathState> paths(VolumeId volume, String host) {
+                return all.paths(volume, host);
             }
 
             @Override
@@ -393,7 +393,7 @@ public final class RamVolumeService implements VolumeService {
     }
 
     @Override
-    public SortedMap<NodeId, PathState> paths(VolumeId volume) {
+    public SortedMap<NodeId, PathState> paths(VolumeId volume, String host) {
         TreeMap<NodeId, PathState> paths = new TreeMap<>();
         if (find(volume) != null) {
             paths.put(NODE, PathState.OPTIMIZED);

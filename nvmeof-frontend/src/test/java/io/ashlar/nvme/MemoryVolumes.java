@@ -161,7 +161,7 @@ final class MemoryVolumes implements VolumeService {
     }
 
     @Override
-    public SortedMap<NodeId, PathState> paths(VolumeId volume) {
+    public SortedMap<NodeId, PathState> paths(VolumeId volume, String host) {
         SortedMap<NodeId, PathState> paths = new TreeMap<>();
         for (NodeId node : List.of(HERE, THERE)) {
             paths.put(node, node.equals(owner) ? PathState.OPTIMIZED : PathState.NON_OPTIMIZED);

@@ -23,6 +23,10 @@ public record PgRules(Set<Rule> off) {
         DEAF_IS_SILENT,
         /** An isolated node removes no member and requests no takeover. */
         DEAF_JUDGES_NOBODY,
+        /**
+         * A node on the losing side of a broken link removes no member and requests no takeover.
+         */
+        TIE_BREAK,
         /** A secondary waits for the grace period before it takes over. */
         GRACE,
         /** A proposed configuration constrains its proposer immediately. */

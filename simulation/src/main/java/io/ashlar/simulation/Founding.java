@@ -5,9 +5,11 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.planning.Planner;
 import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.simulation.workload.Region;
@@ -62,15 +64,21 @@ record Founding(
                         ClusterSettings.VERSION_1,
                         // a node that is away that long has lost its cache too
                         options.cached() ? settings.withAway(Duration.ofMinutes(10)) : settings));
-        for (SimNode node : nodes) {
+        List<SimNode> owners = nodes.stream().filter(node -> !node.isWitness()).toList();
+        for (SimNode node : owners) {
             log.applySurely(
                     new ClusterCommand.Announce(
                             new ClusterCommand.RegisterNode(node.record()), node.build()));
         }
         log.applySurely(new ClusterCommand.FinalizeUpgrade(options.operation().firstFormat()));
-        createPools(options, world, log, nodes.stream().map(SimNode::id).toList());
-
-        List<SimNode> owners = List.copyOf(nodes);
+        if (options.cluster().layout() != Options.Layout.ONE_ROOM) {
+            nodes.forEach(node -> log.applySurely(node.registration(node.record(), node.build())));
+        }
+        if (options.cluster().layout() == Options.Layout.TWO_SITES) {
+            createSpanningPool(options.cluster(), log);
+        } else {
+            createPools(options, world, log, owners.stream().map(SimNode::id).toList());
+        }
         List<VolumeId> volumes = new ArrayList<>();
         List<Region> regions = new ArrayList<>();
         for (int i = 0; i < options.load().volumes(); i++) {
@@ -98,6 +106,17 @@ record Founding(
                 options.load().rivals() ? createSmall(log, "fought-over", first) : null,
                 options.load().keepers() ? createSmall(log, "kept", first) : null,
                 options.load().remaps() ? createUnmapped(log, first) : null);
+    }
+
+    private static void createSpanningPool(Options.Cluster shape, SimControlLog log) {
+        PoolLayout layout = PoolLayout.in(Options.SITES);
+        List<Placement> groups =
+                Planner.place(shape.groups(), shape.replicas(), layout, log.newest().servers());
+        log.applySurely(
+                new ClusterCommand.CreatePoolWithLayout(
+                        new ClusterCommand.CreatePool(
+                                POOL, shape.replicas(), shape.inSyncMin(), groups),
+                        layout));
     }
 
     private static void createPools(

@@ -1,6 +1,7 @@
 package io.ashlar.simulation;
 
 import io.ashlar.common.FormatVersion;
+import io.ashlar.common.NodeId;
 import io.ashlar.simulation.faults.FaultInjector;
 import io.ashlar.simulation.initiator.HostStyle;
 import io.ashlar.simulation.workload.CloneWorkload.Focus;
@@ -47,6 +48,8 @@ public record Options(
         Operation operation,
         long faultNanos,
         boolean endWithPowerCut) {
+    static final List<String> SITES = List.of("east", "west");
+
     private static final long MICRO = SimWorld.MICRO;
     private static final long MILLI = SimWorld.MILLI;
 
@@ -62,7 +65,39 @@ public record Options(
      * @param inSyncMin below it a group takes no writes
      * @param groups placement groups, a power of two
      */
-    public record Cluster(int nodes, int devicesPerNode, int replicas, int inSyncMin, int groups) {}
+    public record Cluster(
+            int nodes, int devicesPerNode, int replicas, int inSyncMin, int groups, Layout layout) {
+        public Cluster(int nodes, int devicesPerNode, int replicas, int inSyncMin, int groups) {
+            this(nodes, devicesPerNode, replicas, inSyncMin, groups, Layout.ONE_ROOM);
+        }
+
+        public static Cluster twoServers(int devicesPerNode, int groups) {
+            return new Cluster(3, devicesPerNode, 2, 1, groups, Layout.TWO_SERVERS);
+        }
+
+        public static Cluster twoSites(int serversPerSite, int groups) {
+            return new Cluster(2 * serversPerSite + 1, 1, 4, 2, groups, Layout.TWO_SITES);
+        }
+
+        /** The witness is the last node. */
+        public boolean isWitness(NodeId node) {
+            return layout != Layout.ONE_ROOM && node.value() == nodes;
+        }
+
+        /** Servers belong to the sites in turn; empty for none. */
+        public String siteOf(NodeId node) {
+            return layout != Layout.TWO_SITES || isWitness(node)
+                    ? ""
+                    : SITES.get((node.value() - 1) % 2);
+        }
+    }
+
+    /** See docs/layouts.md. */
+    public enum Layout {
+        ONE_ROOM,
+        TWO_SERVERS,
+        TWO_SITES;
+    }
 
     /**
      * How a cluster is operated.

@@ -484,6 +484,15 @@ public enum Scenario {
                                     SimDisk.Flaw.NONE))),
     /** Flattens of clones whose writes are acknowledged before their fsync. */
     CACHED_FLATTENS(drawn -> flattens(drawn, FaultKind.POWER_CUT_OF_ALL).withCaches()),
+    /** Two servers and a witness, under the random faults of {@link #ANYTHING}. */
+    TWO_SERVERS(drawn ->
+            withLayout(drawn, Options.Cluster.twoServers(drawn.cluster().devicesPerNode(), 4))),
+
+    /** Two sites of two or three servers and a witness, likewise, with readers in both. */
+    TWO_SITES(drawn ->
+            withLayout(drawn, Options.Cluster.twoSites(drawn.cluster().inSyncMin() + 1, 2))
+                    .withReaders()),
+
     /** Erasure codes on up to six nodes, under the random faults of {@link #ANYTHING}. */
     STRIPES(drawn ->
             encoding(
@@ -597,6 +606,11 @@ public enum Scenario {
     /** The limits of its groups. */
     public ReplicationSettings settings(long seed) {
         return settings.apply(ReplicationProgram.settings(seed));
+    }
+
+    private static Options withLayout(Options drawn, Options.Cluster shape) {
+        return drawn.on(shape)
+                .with(new Options.Operation(FormatVersion.NEWEST.number(), true, false, false));
     }
 
     /** Adds splits to the faults, and enough chunks for the children to have some. */

@@ -10,6 +10,8 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeTraits;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -26,6 +28,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +122,8 @@ final class SimNode {
                 nextIncarnation,
                 bootId,
                 "host" + id.value(),
-                new NodeRecord.Addresses(address, address, address, address, address),
+                new NodeRecord.Addresses(
+                        isWitness() ? "" : address, address, address, address, address),
                 capacities(workingDisks().stream().map(SimDisk::id).toList()),
                 NodeRecord.AdminState.ACTIVE,
                 NodeRecord.Settings.NONE);
@@ -132,7 +136,23 @@ final class SimNode {
     }
 
     private List<SimDisk> workingDisks() {
-        return disks.stream().filter(disk -> !disk.hasFailed()).toList();
+        return disks.stream().filter(disk -> !disk.hasFailed() && !isWitness()).toList();
+    }
+
+    /** A witness does not use its disks, so faults of those have no effect. */
+    boolean isWitness() {
+        return cluster.options().cluster().isWitness(id);
+    }
+
+    /** The command that registers a process of this node. */
+    Command registration(NodeRecord record, Build running) {
+        var announce =
+                new ClusterCommand.Announce(new ClusterCommand.RegisterNode(record), running);
+        Options.Cluster shape = cluster.options().cluster();
+        return shape.layout() == Options.Layout.ONE_ROOM
+                ? announce
+                : new ClusterCommand.DescribeNode(
+                        announce, new NodeTraits(isWitness(), shape.siteOf(id), new TreeMap<>()));
     }
 
     /** Starts a new process with the working disks, of which there may be none. */
@@ -166,7 +186,7 @@ final class SimNode {
         transport.start(cluster.nodes());
         program.begin();
         SimulatedOwner owner =
-                program.volumes().isPresent()
+                program.volumes().isPresent() || isWitness()
                         ? null
                         : new SimulatedOwner(
                                 process,
@@ -190,7 +210,7 @@ final class SimNode {
     }
 
     /** Keeps this process and its working devices registered in the control state. */
-    private static final class Registration {
+    private final class Registration {
         private final SimShard shard;
         private final SimMetadata metadata;
         private final NodeRecord record;
@@ -236,10 +256,7 @@ final class SimNode {
             if (missing && !asked) {
                 asked = true;
                 metadata.submit(
-                        new ClusterCommand.Announce(
-                                new ClusterCommand.RegisterNode(
-                                        record.withDevices(capacities(working))),
-                                build),
+                        registration(record.withDevices(capacities(working)), build),
                         shard,
                         _ -> shard.schedule(REGISTER_RETRY_NANOS, () -> asked = false));
             }

@@ -137,6 +137,9 @@ public final class SimulatedCluster
         log.observe(this::tellOfNewConfigurations);
         nodes.values().forEach(SimNode::start);
         world.after(LEASE_CHECK_NANOS, this::checkLeases);
+        if (options.cluster().layout() != Options.Layout.ONE_ROOM) {
+            new LeaderTransfers(this).tick();
+        }
         SimNode.Life first = nodes.firstEntry().getValue().life();
         if (first != null && first.program().volumes().isPresent()) {
             for (int i = 0; i < options.load().hosts(); i++) {
@@ -265,7 +268,8 @@ public final class SimulatedCluster
 
     /** The process of a random node that is up; null if none is. */
     private SimNode.@Nullable Life randomLife() {
-        List<NodeId> up = nodes().stream().filter(this::isUp).toList();
+        List<NodeId> up =
+                nodes().stream().filter(node -> isUp(node) && !simNode(node).isWitness()).toList();
         return up.isEmpty() ? null : simNode(world.random().pick(up)).life();
     }
 
@@ -274,7 +278,7 @@ public final class SimulatedCluster
         SimNode.Life life = simNode(node).life();
         VolumeService service = life == null ? null : life.program().volumes().orElse(null);
         TargetContext iscsi = life == null ? null : life.program().iscsi().orElse(null);
-        return life == null || service == null || iscsi == null
+        return life == null || simNode(node).isWitness() || service == null || iscsi == null
                 ? null
                 : new SimulatedHost.Target(life.process(), service, iscsi);
     }

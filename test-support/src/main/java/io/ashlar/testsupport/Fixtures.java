@@ -1,13 +1,16 @@
 package io.ashlar.testsupport;
 
+import io.ashlar.common.Build;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeTraits;
 import io.ashlar.metadata.planning.Planner;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /** A small cluster for tests. */
@@ -46,5 +49,24 @@ public final class Fixtures {
                 new ClusterCommand.CreatePool(
                         "default", 3, 2, Planner.place(64, 3, metadata.state().nodes().values())));
         return metadata;
+    }
+
+    /** The command that registers a witness. */
+    public static ClusterCommand.DescribeNode witness(int id) {
+        NodeRecord server = node(id, 100 + id);
+        NodeRecord.Addresses at = server.addresses();
+        var record =
+                new NodeRecord(
+                        server.id(),
+                        server.incarnation(),
+                        server.bootId(),
+                        server.failureDomain(),
+                        new NodeRecord.Addresses("", at.data(), at.liveness(), at.raft(), at.api()),
+                        new LinkedHashMap<>(),
+                        server.adminState(),
+                        server.settings());
+        return new ClusterCommand.DescribeNode(
+                new ClusterCommand.Announce(new ClusterCommand.RegisterNode(record), Build.CURRENT),
+                new NodeTraits(true, "", new TreeMap<>()));
     }
 }

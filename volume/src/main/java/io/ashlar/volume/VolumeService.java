@@ -61,10 +61,10 @@ public interface VolumeService {
     OptionalInt controllerRange();
 
     /**
-     * Path state of the volume by each node of the cluster, in order of node ids. Empty if there is
-     * no such volume.
+     * Path state of the volume for a host by each server of the cluster, in order of node ids.
+     * Empty if there is no such volume.
      */
-    SortedMap<NodeId, PathState> paths(VolumeId volume);
+    SortedMap<NodeId, PathState> paths(VolumeId volume, String host);
 
     /**
      * Opens an association. An existing one with the same id is fenced first.

@@ -13,6 +13,7 @@ import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.SiteBook;
 import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.HostRecord;
@@ -81,7 +82,8 @@ final class FakeLog {
                         MappingBook.EMPTY,
                         Projects.EMPTY,
                         BackupBook.EMPTY,
-                        MirrorBook.EMPTY));
+                        MirrorBook.EMPTY,
+                        SiteBook.EMPTY));
     }
 
     ControlState newest() {
@@ -179,7 +181,8 @@ final class FakeLog {
                         state.mappingBook(),
                         state.projects(),
                         state.backups(),
-                        state.mirrors()));
+                        state.mirrors(),
+                        state.sites()));
         world.nodes.values().forEach(node -> node.metadata.onAppended());
     }
 

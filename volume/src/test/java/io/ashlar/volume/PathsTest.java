@@ -44,7 +44,7 @@ class PathsTest {
     }
 
     private List<PathState> paths(int node) {
-        return List.copyOf(world.node(node).volumes.service().paths(volume).values());
+        return List.copyOf(world.node(node).volumes.service().paths(volume, "").values());
     }
 
     @Test
@@ -54,7 +54,7 @@ class PathsTest {
                     .containsExactly(
                             PathState.OPTIMIZED, PathState.NON_OPTIMIZED, PathState.NON_OPTIMIZED);
         }
-        assertThat(world.node(1).volumes.service().paths(new VolumeId(77))).isEmpty();
+        assertThat(world.node(1).volumes.service().paths(new VolumeId(77), "")).isEmpty();
     }
 
     @Test

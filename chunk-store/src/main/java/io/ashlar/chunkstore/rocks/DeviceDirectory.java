@@ -4,6 +4,7 @@ import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.Directories;
 import io.ashlar.chunkstore.DiskParts;
+import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.chunkstore.rocks.db.RocksStore;
@@ -14,6 +15,7 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.common.files.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
@@ -28,6 +30,9 @@ public final class DeviceDirectory {
 
     /** The payload file, which includes the journal. */
     public static final String BLOCKS = "blocks";
+
+    /** The first pages of the payload file, if the index is on another disk. */
+    static final String JOURNAL = "journal";
 
     /** The page map. */
     static final String PAGES = "pages";
@@ -126,12 +131,13 @@ public final class DeviceDirectory {
                             DeviceIdentity.FILE,
                             DeviceIdentity.FILE + ".part",
                             DATABASE,
+                            IndexLink.NAME,
                             BLOCKS,
                             PAGES,
                             SYNCED,
                             FlushStamp.FILE,
                             BACKUPS)) {
-                if (Files.exists(directory.resolve(name))) {
+                if (Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
                     Files.move(
                             directory.resolve(name),
                             aside.resolve(name),
@@ -208,12 +214,17 @@ public final class DeviceDirectory {
                             + config.node()
                             + "; correct the directory or the node's id, or empty and format it");
         }
-        if (!Files.isWritable(directory) || !Files.isWritable(directory.resolve(DATABASE))) {
+        if (!Files.isWritable(directory) || !Files.isWritable(database(directory))) {
             throw new DeviceException(
                     directory
                             + " is not writable; mount it for writing and make it and its files"
                             + " writable by the user of this process");
         }
         return identity;
+    }
+
+    /** RocksDB's directory, which may be on another disk. */
+    static Path database(Path directory) {
+        return IndexLink.directory(directory).resolve(DATABASE);
     }
 }

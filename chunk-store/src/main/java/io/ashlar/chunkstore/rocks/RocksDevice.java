@@ -6,6 +6,7 @@ import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.Directories;
 import io.ashlar.chunkstore.GroupContents;
+import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.Inspection;
 import io.ashlar.chunkstore.NoSpace;
 import io.ashlar.chunkstore.QueueActivity;
@@ -60,6 +61,7 @@ import io.ashlar.common.LayerSpan;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.WireFormatException;
 import java.io.IOException;
@@ -109,7 +111,9 @@ public final class RocksDevice implements ChunkDevice {
     private static final long WRITE_HELD_NANOS_MAX = 20_000_000;
 
     private final Path directory;
+    private final Optional<Path> indexDirectory;
     private final DeviceId id;
+    private final DeviceClass detectedClass;
     private final RocksStore store;
     private final PayloadStore payloads;
     private final IndexBacklog backlog;
@@ -145,10 +149,11 @@ public final class RocksDevice implements ChunkDevice {
             DeviceIdentity identity,
             ReserveFile reserve,
             RocksStore store,
-            DiskFile file,
-            DiskFile pages)
+            DeviceFiles files)
             throws RocksDBException, IOException {
+        DiskFile file = files.blocks();
         this.directory = config.directory();
+        this.indexDirectory = IndexLink.target(directory);
         this.id = identity.device();
         this.store = store;
         this.failure = new Failure("device " + id + " in " + directory);
@@ -158,11 +163,11 @@ public final class RocksDevice implements ChunkDevice {
                 new GroupRecords(
                         store.db(), store.logFamily(), store.stateFamily(), store.readOptions());
         this.logs = new JournaledLogs(store, records);
-        file.openForCommits();
+
         this.payloads =
                 PayloadStore.open(
-                        file,
-                        pages,
+                        files.whole(),
+                        files.pages(),
                         readMarkerPage(directory),
                         WalCheck.tag(id),
                         gauge,
@@ -195,7 +200,13 @@ public final class RocksDevice implements ChunkDevice {
                 new BlockIndex(db, places, readOptions, packed, cacheShare, config.clock());
         IndexGate gate = new IndexGate(payloads);
 
-        boolean isReadsFirst = isReadsFirst(config, file);
+        this.detectedClass =
+                DiskClass.of(
+                        directory,
+                        file,
+                        (int) (config.journalBytes() / Sizes.BLOCK_BYTES),
+                        config.clock());
+        boolean isReadsFirst = isReadsFirst(config, detectedClass);
         this.queue =
                 new DeviceQueue(
                         directory.toString(),
@@ -286,15 +297,12 @@ public final class RocksDevice implements ChunkDevice {
         }
     }
 
-    private static boolean isReadsFirst(DeviceConfig config, DiskFile file) throws IOException {
-        int written = (int) (config.journalBytes() / Sizes.BLOCK_BYTES);
+    private static boolean isReadsFirst(DeviceConfig config, DeviceClass detected) {
         boolean isReadsFirst =
                 switch (config.queue()) {
                     case NONE -> false;
                     case DEADLINE -> true;
-                    case AUTO ->
-                            RotationalDisk.isUnder(
-                                    config.directory(), file, written, config.clock());
+                    case AUTO -> detected == DeviceClass.HDD;
                 };
         LOG.info(
                 "I/O scheduler of {}: {}",
@@ -410,7 +418,7 @@ public final class RocksDevice implements ChunkDevice {
     private static void deleteDispensable(Path directory) throws IOException {
         try (DirectoryStream<Path> files =
                 Files.newDirectoryStream(
-                        directory.resolve(DeviceDirectory.DATABASE),
+                        DeviceDirectory.database(directory),
                         "{LOG,LOG.old.*,OPTIONS-*,*.dbtmp,*.trash}")) {
             for (Path file : files) {
                 Files.deleteIfExists(file);
@@ -427,28 +435,33 @@ public final class RocksDevice implements ChunkDevice {
             DeviceIdentity identity,
             ReserveFile reserve)
             throws RocksDBException, IOException {
-        Path database = config.directory().resolve(DeviceDirectory.DATABASE);
-        RocksStore store = new RocksStore(config, database, false, Optional.empty());
+        Path directory = config.directory();
+        RocksStore store =
+                new RocksStore(
+                        config, DeviceDirectory.database(directory), false, Optional.empty());
         try {
-            DiskFile file = DiskFile.open(config.directory().resolve(DeviceDirectory.BLOCKS));
+            DeviceFiles files = DeviceFiles.open(directory, WalCheck.tag(identity.device()));
             try {
-                DiskFile pages =
-                        DiskFile.openOrCreate(config.directory().resolve(DeviceDirectory.PAGES));
-                try {
-                    return new RocksDevice(
-                            config, compressedPools, active, identity, reserve, store, file, pages);
-                } catch (RocksDBException | IOException | RuntimeException | Error e) {
-                    pages.close();
-                    throw e;
-                }
+                return new RocksDevice(
+                        config, compressedPools, active, identity, reserve, store, files);
             } catch (RocksDBException | IOException | RuntimeException | Error e) {
-                file.close();
+                files.close();
                 throw e;
             }
         } catch (RocksDBException | IOException | RuntimeException | Error e) {
             store.close();
             throw e;
         }
+    }
+
+    @Override
+    public DeviceClass detectedClass() {
+        return detectedClass;
+    }
+
+    @Override
+    public Optional<Path> indexDirectory() {
+        return indexDirectory;
     }
 
     @Override

@@ -5,10 +5,12 @@ import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.NoSpace;
 import io.ashlar.chunkstore.rocks.DeviceDirectory;
 import io.ashlar.chunkstore.rocks.DeviceIdentity;
+import io.ashlar.chunkstore.rocks.IndexMove;
 import io.ashlar.chunkstore.rocks.RocksDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.RandomSource;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -22,6 +24,7 @@ import java.util.function.Supplier;
  * DIRECTORY/ashlar-device   identity and format version, written last by format
  * DIRECTORY/db/             RocksDB
  * DIRECTORY/blocks          payloads, and a journal
+ * DIRECTORY/index           optional link to another disk, which then has db/, journal and reserve
  * DIRECTORY/pages           the page map: which pages of that are allocated
  * DIRECTORY/synced          the last journal record that was fsynced
  * DIRECTORY/flushed         the number of the last checkpoint, which RocksDB must have
@@ -68,6 +71,18 @@ public final class RocksChunkDevice {
     /** Opens a directory without raising its format version beyond the oldest supported one. */
     public static ChunkDevice open(DeviceConfig config, IntPredicate compressedPools) {
         return open(config, compressedPools, () -> FormatVersion.OLDEST);
+    }
+
+    /**
+     * Moves the index and the journal of a device that is not open, unless they are in place.
+     * Blocking.
+     *
+     * @param parent on another disk, where they get a directory named after the device; empty for
+     *     the device's own directory
+     * @throws IOException if the move fails; the device can then be opened as before
+     */
+    public static void placeIndex(DeviceConfig config, Optional<Path> parent) throws IOException {
+        IndexMove.place(config, parent);
     }
 
     /**

@@ -42,6 +42,10 @@ class PayloadStoreTest {
     /** Where the store notes which pages are taken when it ends in good order. */
     private final ForgetfulDisk mapDisk = new ForgetfulDisk(power);
 
+    /** Has the journal instead of {@link #disk}, if {@link #isSplit}. */
+    private final ForgetfulDisk journalDisk = new ForgetfulDisk(power);
+
+    private boolean isSplit;
     private int mapsUsed;
 
     /** Pages of what was dropped, of which the store has not been told yet. */
@@ -83,7 +87,13 @@ class PayloadStoreTest {
     private PayloadStore open() throws IOException {
         PayloadStore store =
                 PayloadStore.open(
-                        disk, mapDisk, new byte[0], MAP_LOG_PAGES, TAG, _ -> false, this::apply);
+                        isSplit ? new SplitFile(journalDisk, disk, TAG) : disk,
+                        mapDisk,
+                        new byte[0],
+                        MAP_LOG_PAGES,
+                        TAG,
+                        _ -> false,
+                        this::apply);
         int first = Superblock.COUNT + JOURNAL_PAGES;
         BitSet taken = new BitSet();
         memory.forEach(part -> part.values().forEach(entry -> taken.set(entry.page - first)));
@@ -221,6 +231,16 @@ class PayloadStoreTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void whatPowerCutsLeaveIsWhatACommitLeft(long run) throws IOException {
+        runWithPowerCuts(run, false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void alsoWhileTheJournalMovesBetweenTwoDisks(long run) throws IOException {
+        runWithPowerCuts(run, true);
+    }
+
+    private void runWithPowerCuts(long run, boolean movesJournal) throws IOException {
         RandomSource random = RandomSource.seeded(run);
         PayloadStore.create(disk, TAG, JOURNAL_PAGES);
         PayloadStore store = open();
@@ -254,6 +274,14 @@ class PayloadStoreTest {
                     if (isPowerCut) {
                         disk.cutPower(random);
                         mapDisk.cutPower(random);
+                        if (movesJournal) {
+                            journalDisk.cutPower(random);
+                        }
+                    }
+                    if (movesJournal && random.nextInt(4) == 0) {
+                        SplitFile.copyJournal(
+                                isSplit ? journalDisk : disk, isSplit ? disk : journalDisk, TAG);
+                        isSplit = !isSplit;
                     }
                     for (int part = 0; part < 2; part++) {
                         memory.get(part).clear();

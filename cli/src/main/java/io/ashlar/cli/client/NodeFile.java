@@ -105,6 +105,10 @@ public final class NodeFile {
         return path(root.path("metadataDirectory"), "metadataDirectory");
     }
 
+    public boolean isWitness() {
+        return root.path("witness").asString("").strip().matches("(?i)true|yes|on");
+    }
+
     public boolean isSecure() {
         return root.path("security").isObject();
     }

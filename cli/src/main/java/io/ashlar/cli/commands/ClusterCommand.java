@@ -88,7 +88,13 @@ public final class ClusterCommand {
                                     "How many nodes vote in Raft. Three tolerate the loss of one,"
                                             + " and five of two. 'auto' keeps three, or as many as"
                                             + " vote already.")
-                    @Nullable String voters) {
+                    @Nullable String voters,
+            @Option(
+                            names = "--preferred-site",
+                            paramLabel = "SITE",
+                            description =
+                                    "The site that continues if only the link between two sites fails; '' for the first by name.")
+                    @Nullable String preferredSite) {
         if (away == null
                 && moves == null
                 && rebalance == null
@@ -96,7 +102,8 @@ public final class ClusterCommand {
                 && copyMax == null
                 && explicitAlua == null
                 && trash == null
-                && voters == null) {
+                && voters == null
+                && preferredSite == null) {
             throw connection.usage("name a setting to change; 'ashlar cluster show' lists them");
         }
         JsonNode json =
@@ -113,7 +120,8 @@ public final class ClusterCommand {
                                         connection.bytes(copyMax),
                                         explicitAlua,
                                         trash == null ? null : connection.seconds(trash),
-                                        voters == null ? null : voters(connection, voters)));
+                                        voters == null ? null : voters(connection, voters),
+                                        preferredSite));
         connection.print(json, () -> text(ClusterClient.convert(json, Schemas.Settings.class)));
     }
 
@@ -151,7 +159,12 @@ public final class ClusterCommand {
                 + "voters          "
                 + (settings.voters() == null || settings.voters() == 0
                         ? "auto: three, or as many as vote already\n"
-                        : settings.voters() + " nodes vote in Raft\n");
+                        : settings.voters() + " nodes vote in Raft\n")
+                + (settings.preferredSite() == null
+                        ? ""
+                        : "preferred-site  "
+                                + settings.preferredSite()
+                                + " continues if the link between the sites fails\n");
     }
 
     private static String rate(@Nullable Long bytes) {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar device}. */
-@Command(name = "device", description = "Drain devices, and replace failed ones.")
+@Command(name = "device", description = "Drain devices, set their class, and replace failed ones.")
 public final class DeviceCommand {
     private static final String DEVICE_HELP = "The device's id, as shown by 'ashlar node show'.";
 
@@ -42,6 +42,35 @@ public final class DeviceCommand {
             @Parameters(paramLabel = "NODE", description = "The node's id.") int node,
             @Parameters(paramLabel = "DEVICE", description = DEVICE_HELP) UUID device) {
         setState(connection, node, device, "ACTIVE", "is active");
+    }
+
+    @Command(
+            name = "set",
+            description = {
+                "Set a device's class.",
+                "Replicas and fragments of pools that need another class then leave it."
+            })
+    void set(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NODE", description = "The node's id.") int node,
+            @Parameters(paramLabel = "DEVICE", description = DEVICE_HELP) UUID device,
+            @Option(
+                            names = "--class",
+                            paramLabel = "nvme|ssd|hdd|auto",
+                            required = true,
+                            description =
+                                    "'auto' is the class in the node's configuration, or else the detected one.")
+                    String deviceClass) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                "/v1/nodes/" + node + "/devices/" + device + "/settings",
+                                new Schemas.DeviceSettings(deviceClass));
+        connection.print(
+                json,
+                () -> "device " + device + " of node " + node + " has class " + deviceClass + "\n");
     }
 
     private static void setState(

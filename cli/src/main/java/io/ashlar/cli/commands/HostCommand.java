@@ -101,6 +101,30 @@ public final class HostCommand {
     }
 
     @Command(
+            name = "set",
+            description =
+                    "Set a host's site, in which its optimized paths and its reads then stay.")
+    void set(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host,
+            @Option(
+                            names = "--site",
+                            paramLabel = "SITE",
+                            required = true,
+                            description = "A site of the servers; '' for none.")
+                    String site) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                PATH + ClusterClient.segment(host) + "/settings",
+                                new Schemas.HostSettings(site));
+        connection.print(
+                json, () -> StatusText.host(ClusterClient.convert(json, Schemas.Host.class)));
+    }
+
+    @Command(
             name = "paths",
             description = "List the iSCSI sessions and NVMe controllers that hosts have now.")
     void paths(@Mixin Connection connection) {

@@ -158,7 +158,7 @@ public final class NodeCommand {
     @Command(
             name = "set",
             description = {
-                "Set a node's weight or failure domain. As few replicas as possible then move"
+                "Set a node's weight, failure domain or site. As few replicas as possible then move"
                         + " automatically.",
                 "These settings override the node's configuration and the size of its disks."
             })
@@ -179,9 +179,15 @@ public final class NodeCommand {
                             description =
                                     "Label of its rack or host; '' for the one in its"
                                             + " configuration.")
-                    @Nullable String failureDomain) {
-        if (weight == null && failureDomain == null) {
-            throw connection.usage("give --weight, --failure-domain or both");
+                    @Nullable String failureDomain,
+            @Option(
+                            names = "--site",
+                            paramLabel = "SITE",
+                            description =
+                                    "Its room or building; '' for the one in its configuration.")
+                    @Nullable String site) {
+        if (weight == null && failureDomain == null && site == null) {
+            throw connection.usage("give --weight, --failure-domain or --site");
         }
         JsonNode json =
                 connection
@@ -191,7 +197,8 @@ public final class NodeCommand {
                                 "/v1/nodes/" + node + "/settings",
                                 new Schemas.NodeSettings(
                                         weight == null ? null : weight(connection, weight),
-                                        failureDomain));
+                                        failureDomain,
+                                        site));
         connection.print(
                 json, () -> StatusText.node(ClusterClient.convert(json, Schemas.Node.class)));
     }

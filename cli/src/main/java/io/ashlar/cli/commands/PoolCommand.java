@@ -6,6 +6,7 @@ import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.StatusText;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,10 @@ import tools.jackson.databind.JsonNode;
 public final class PoolCommand {
     private static final String PATH = "/v1/pools";
     private static final String IN_SYNC_MIN =
-            "Minimum number of in-sync replicas to accept writes; default: one less than --replicas, and at least 1.";
+            "Minimum number of in-sync replicas to accept writes; default: one less than --replicas, and at least 1; in two sites, half.";
+    private static final String SITES =
+            "One site, or two that each get half of the replicas; the first has the primaries. 'any' for any nodes.";
+    private static final String CLASS = "The class of the devices for its replicas.";
     private static final String COMPRESSION =
             "lz4: compressible data takes less disk space, often a third less; encrypted volumes"
                     + " do not compress. none: the default.";
@@ -38,7 +42,8 @@ public final class PoolCommand {
             @Option(
                             names = "--replicas",
                             paramLabel = "N",
-                            description = "Number of replicas; default 3.")
+                            description =
+                                    "Number of replicas; default 3, or 2 on two servers, or 4 in two sites.")
                     @Nullable Integer replicas,
             @Option(names = "--in-sync-min", paramLabel = "N", description = IN_SYNC_MIN)
                     @Nullable Integer inSyncMin,
@@ -48,8 +53,17 @@ public final class PoolCommand {
                             description = "Placement groups at first, a power of two; default 64.")
                     @Nullable Integer groups,
             @Option(names = "--compression", paramLabel = "lz4|none", description = COMPRESSION)
-                    @Nullable String compression) {
-        var request = new Schemas.CreatePool(name, groups, replicas, inSyncMin, compression);
+                    @Nullable String compression,
+            @Option(
+                            names = "--sites",
+                            paramLabel = "A[,B]|any",
+                            description = SITES + " Default: both, if the cluster has two.")
+                    @Nullable String sites,
+            @Option(names = "--class", paramLabel = "nvme|ssd|hdd|any", description = CLASS)
+                    @Nullable String deviceClass) {
+        var request =
+                new Schemas.CreatePool(
+                        name, groups, replicas, inSyncMin, compression, sites(sites), deviceClass);
         JsonNode made = connection.client().change("POST", PATH, request);
         connection.print(made, () -> "pool " + name + " created\n");
     }
@@ -57,7 +71,7 @@ public final class PoolCommand {
     @Command(
             name = "set",
             description = {
-                "Change a pool's compression, replicas, erasure code or number of placement groups, online.",
+                "Change a pool's compression, replicas, erasure code, layout or number of placement groups, online.",
                 "Compression applies to future writes; existing data stays readable. Replicas are added or removed, and data is encoded or decoded, in the background."
             })
     void set(
@@ -92,7 +106,17 @@ public final class PoolCommand {
                             names = "--force",
                             description =
                                     "Accept a code and replicas that survive different numbers of failures.")
-                    boolean force) {
+                    boolean force,
+            @Option(names = "--sites", paramLabel = "A[,B]|any", description = SITES)
+                    @Nullable String sites,
+            @Option(names = "--class", paramLabel = "nvme|ssd|hdd|any", description = CLASS)
+                    @Nullable String deviceClass,
+            @Option(
+                            names = "--fragment-class",
+                            paramLabel = "nvme|ssd|hdd|same",
+                            description =
+                                    "The class of the devices for its erasure-coded fragments.")
+                    @Nullable String fragmentClass) {
         var settings =
                 new Schemas.PoolSettings(
                         compression,
@@ -101,11 +125,15 @@ public final class PoolCommand {
                         inSyncMin,
                         code,
                         coldAfter == null ? null : connection.seconds(coldAfter),
-                        force ? Boolean.TRUE : null);
+                        force ? Boolean.TRUE : null,
+                        sites(sites),
+                        deviceClass,
+                        fragmentClass);
         if (settings.equals(
-                new Schemas.PoolSettings(null, null, null, null, null, null, settings.force()))) {
+                new Schemas.PoolSettings(
+                        null, null, null, null, null, null, settings.force(), null, null, null))) {
             throw CliException.usage(
-                    "nothing to change; give --compression, --replicas, --in-sync-min, --groups, --code or --cold-after");
+                    "nothing to change; give --compression, --replicas, --in-sync-min, --groups, --code, --cold-after, --sites, --class or --fragment-class");
         }
         String path = PATH + "/" + ClusterClient.segment(name);
         int present = replicas == null ? 0 : connection.client().get(path).path("replicas").asInt();
@@ -185,5 +213,14 @@ public final class PoolCommand {
         connection.print(
                 json,
                 () -> StatusText.pools(List.of(ClusterClient.convert(json, Schemas.Pool.class))));
+    }
+
+    private static @Nullable List<String> sites(@Nullable String text) {
+        if (text == null) {
+            return null;
+        }
+        return text.equals("any")
+                ? List.of()
+                : Arrays.stream(text.split(",", -1)).map(String::strip).toList();
     }
 }

@@ -59,7 +59,7 @@ final class DevCluster {
             int devices,
             String deviceSize)
             throws IOException {
-        int voters = Math.min(5, nodes % 2 == 0 ? nodes - 1 : nodes);
+        int voters = votersOf(nodes);
         if (DevSettings.exist(directory)) {
             DevSettings settings = DevSettings.read(directory);
             if (settings.nodes() == voters
@@ -101,6 +101,10 @@ final class DevCluster {
         makeKey(directory.resolve(KEYS));
         settings.write(directory);
         return new DevCluster(directory, settings);
+    }
+
+    static int votersOf(int nodes) {
+        return Math.min(5, nodes % 2 == 0 ? nodes - 1 : nodes);
     }
 
     private static void makeKey(Path file) {
@@ -382,7 +386,8 @@ final class DevCluster {
         client().change(
                         "PUT",
                         "/v1/pools/default/settings",
-                        new Schemas.PoolSettings(compression, null, null, null, null, null, null));
+                        new Schemas.PoolSettings(
+                                compression, null, null, null, null, null, null, null, null, null));
     }
 
     /** Creates the volume {@code demo} if it is missing. */
@@ -408,6 +413,7 @@ final class DevCluster {
         String url = "iscsi://" + first + "/" + target + "/" + LUN;
         String portals =
                 nodes().stream()
+                        .filter(n -> !n.isWitness())
                         .map(n -> settings.at(n.number(), DevSettings.ISCSI_PORT))
                         .collect(Collectors.joining(", "));
         out.printf("The cluster is healthy. Its data is in %s%n%n", directory);

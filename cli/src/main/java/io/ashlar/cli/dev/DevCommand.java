@@ -9,6 +9,7 @@ import io.ashlar.common.ByteSize;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,6 +126,8 @@ public final class DevCommand implements Runnable {
             description = "Devices per node, 1 to 8; default: ${DEFAULT-VALUE}.")
     private int devices = 1;
 
+    @Mixin private DevLayout.Options layoutOptions = new DevLayout.Options();
+
     @Option(
             names = "--device-size",
             paramLabel = "SIZE",
@@ -154,10 +157,12 @@ public final class DevCommand implements Runnable {
     public void run() {
         checkOptions();
         checkNodeOptions();
+        DevLayout layout = layoutOptions.layout(DevCluster.votersOf(nodes), devices);
         PrintWriter out = spec.commandLine().getOut();
         DevCluster cluster;
         try {
             cluster = DevCluster.make(directory, nodes, address, portOffset, devices, deviceSize);
+            layout.choose(directory, Files.exists(cluster.node(1).log()));
             if (transport != null) {
                 new DevTransport(directory).choose(transport);
             }

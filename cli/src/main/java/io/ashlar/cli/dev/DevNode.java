@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -49,6 +48,14 @@ final class DevNode {
 
     int number() {
         return number;
+    }
+
+    private DevLayout layout() {
+        return DevLayout.read(directory.resolveSibling(""));
+    }
+
+    boolean isWitness() {
+        return layout().isWitness(number);
     }
 
     Path log() {
@@ -137,7 +144,11 @@ final class DevNode {
 
     /** Its current data directories, one per device. */
     private List<Path> dataDirectories() {
-        return IntStream.rangeClosed(1, settings.devices()).mapToObj(this::newest).toList();
+        return IntStream.rangeClosed(1, devices()).mapToObj(this::newest).toList();
+    }
+
+    private int devices() {
+        return isWitness() ? 0 : settings.devices();
     }
 
     private Path newest(int device) {
@@ -158,7 +169,7 @@ final class DevNode {
      * because a node treats an emptied one as an unmounted disk. Its Raft state is kept.
      */
     void wipe() throws IOException {
-        for (int device = 1; device <= settings.devices(); device++) {
+        for (int device = 1; device <= devices(); device++) {
             Path lost = newest(device);
             int generation = 1;
             while (!data(device, generation).equals(lost)) {
@@ -195,10 +206,6 @@ final class DevNode {
     }
 
     private String configuration(boolean bootstrap) {
-        String directories =
-                dataDirectories().stream()
-                        .map(data -> data.getFileName().toString())
-                        .collect(Collectors.joining(", "));
         String size =
                 settings.deviceSize().isEmpty()
                         ? ""
@@ -217,7 +224,6 @@ final class DevNode {
         node: %s
         failureDomain: host-%s
         addresses:
-          iscsi: '%s'
           data: '%s'
           liveness: '%s'
           raft: '%s'
@@ -225,26 +231,35 @@ final class DevNode {
         %svoters:
         %sbootstrap: %s
         metadataDirectory: metadata
-        dataDirectories: [%s]
-        keyFile: ../%s
-        log: {file: node.log, level: info}
+        %slog: {file: node.log, level: info}
         limits: {%sdeviceReserveBytes: 256MiB, memtableBytes: 32MiB, blockCacheBytes: 32MiB}
         """
                 .formatted(
                         settings.cluster(),
                         number,
                         number,
-                        settings.at(number, DevSettings.ISCSI_PORT),
                         settings.at(number, DevSettings.DATA_PORT),
                         settings.at(number, DevSettings.LIVENESS_PORT),
                         settings.at(number, DevSettings.RAFT_PORT),
                         settings.at(number, DevSettings.API_PORT),
-                        nvmeAddresses(),
+                        isWitness() ? "" : portals(),
                         voters,
                         bootstrap,
-                        directories,
-                        DevCluster.KEYS,
+                        isWitness() ? "witness: true\n" : storage(),
                         size);
+    }
+
+    private String portals() {
+        return "  iscsi: '%s'\n".formatted(settings.at(number, DevSettings.ISCSI_PORT))
+                + nvmeAddresses();
+    }
+
+    private String storage() {
+        List<String> disks =
+                dataDirectories().stream().map(data -> data.getFileName().toString()).toList();
+        return "dataDirectories: [%s]\nkeyFile: ../%s\n"
+                        .formatted(String.join(", ", disks), DevCluster.KEYS)
+                + layout().section(number, disks);
     }
 
     /** The NVMe lines of the configuration; none if one of the ports is in use. */
@@ -266,7 +281,7 @@ final class DevNode {
     /** The NBD line of the configuration; none if the port is not available. */
     private String nbdPort() {
         int port = DevSettings.NBD_PORT + settings.portOffset();
-        return port > 0xFFFF || (process().isEmpty() && isTaken(port))
+        return isWitness() || port > 0xFFFF || (process().isEmpty() && isTaken(port))
                 ? ""
                 : "nbdPort: " + port + "\n";
     }
@@ -294,10 +309,11 @@ final class DevNode {
      * Starts the process in its own session, so that Ctrl-C does not reach it and the command can
      * stop the nodes gracefully.
      *
-     * @param heap such as 768m
+     * @param serverHeap such as 768m; a witness has its own
      * @param jvmOptions additional JVM options
      */
-    void start(String heap, List<String> jvmOptions) throws IOException {
+    void start(String serverHeap, List<String> jvmOptions) throws IOException {
+        String heap = isWitness() ? NodeJvm.WITNESS_HEAP : serverHeap;
         if (process().isPresent()) {
             return;
         }

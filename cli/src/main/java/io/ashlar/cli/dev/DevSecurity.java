@@ -69,7 +69,8 @@ record DevSecurity(Path directory, DevSettings settings) {
                         .post("/v1/join-tokens", wanted, Schemas.NewJoinToken.class)
                         .secret();
         var keys = CertificateAuthority.newKeyPair();
-        var joined = new Enrollment(token).redeem(node, settings.addressOf(node), keys, true);
+        var joined =
+                new Enrollment(token).redeem(node, settings.addressOf(node), keys, true, false);
         write(node, joined.files(), Login.read(loginFile()).token());
     }
 

@@ -51,7 +51,10 @@ public final class EnrollCommand implements Runnable {
                             .formatted(cluster, file.cluster()));
         }
         KeyPair keys = isNewKey ? CertificateAuthority.newKeyPair() : node.keys();
-        node.write(enrollment.redeem(file.node(), file.apiHost(), keys, true).files());
+        node.write(
+                enrollment
+                        .redeem(file.node(), file.apiHost(), keys, true, file.isWitness())
+                        .files());
         spec.commandLine()
                 .getOut()
                 .printf(

@@ -42,8 +42,15 @@ public final class Enrollment {
      * @param address the IP address of the node's API
      * @param mayReplace whether the id may be in use; the key that it had is then revoked
      */
-    public Result redeem(int node, String address, KeyPair keys, boolean mayReplace) {
-        var wanted = new Schemas.Join(node, address, Pem.of(keys.getPublic()), mayReplace);
+    public Result redeem(
+            int node, String address, KeyPair keys, boolean mayReplace, boolean isWitness) {
+        var wanted =
+                new Schemas.Join(
+                        node,
+                        address,
+                        Pem.of(keys.getPublic()),
+                        mayReplace,
+                        isWitness ? Boolean.TRUE : null);
         Schemas.Joined joined = issuer.post(PATH, wanted, Schemas.Joined.class);
         var authority =
                 new CertificateAuthority(

@@ -62,6 +62,11 @@ public final class InitCommand implements Runnable {
                     spec.commandLine(),
                     "--voters takes 1, 3, 5 or 7 different addresses; further nodes join later");
         }
+        if (options.isWitness) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "a witness cannot hold the cluster's keys; run this on a server, with the witness among --voters, and then 'ashlar node join --witness' here");
+        }
         if (!voters.contains(options.address)) {
             throw new ParameterException(
                     spec.commandLine(),

@@ -37,6 +37,8 @@ import picocli.CommandLine.Spec;
                     + " and the cluster's keys. The node that issued the token must be running."
         })
 public final class JoinCommand implements Runnable {
+    private static final int WITNESS_FORMAT = 3;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
@@ -63,14 +65,14 @@ public final class JoinCommand implements Runnable {
         if (source.token != null) {
             joinSecure(setup, options, choice, new Enrollment(source.token));
         } else {
-            joinOpen(setup, choice, Objects.requireNonNull(source.from));
+            joinOpen(setup, options, choice, Objects.requireNonNull(source.from));
         }
     }
 
     /** The token is used up only after this machine has passed the checks. */
     private static void joinSecure(
             NodeSetup setup, SetupOptions options, IdChoice choice, Enrollment enrollment) {
-        JoinOutline outline = supported(enrollment.outline());
+        JoinOutline outline = supported(enrollment.outline(), options);
         NodeSetup.Membership membership = choice.membership(outline);
         // An id that was chosen on purpose may have the key of an attempt that failed.
         boolean mayReplace =
@@ -90,7 +92,8 @@ public final class JoinCommand implements Runnable {
                                     membership.node(),
                                     options.address.getHostAddress(),
                                     CertificateAuthority.newKeyPair(),
-                                    mayReplace);
+                                    mayReplace,
+                                    options.isWitness);
                     if (result.clusterKeys().isPresent()) {
                         writeKeys(
                                 file, result.clusterKeys().get().getBytes(StandardCharsets.UTF_8));
@@ -99,17 +102,24 @@ public final class JoinCommand implements Runnable {
                 });
     }
 
-    private static void joinOpen(NodeSetup setup, IdChoice choice, Path copy) {
+    private static void joinOpen(
+            NodeSetup setup, SetupOptions options, IdChoice choice, Path copy) {
         Path file = Files.isDirectory(copy) ? copy.resolve(NodeFile.NAME) : copy;
         NodeFile other = NodeFile.read(file);
         if (other.isSecure()) {
             throw CliException.failed(
                     "that cluster is secure; delete the copy, which has its keys, and join with --token and a token from 'ashlar node token'");
         }
+        if (other.isWitness() && !options.isWitness) {
+            throw CliException.failed(
+                    "that is the copy of a witness, which has no cluster keys; copy the files of a server");
+        }
         Optional<byte[]> keys =
-                other.keyFileName().map(name -> readKeys(file.resolveSibling(name)));
+                other.keyFileName()
+                        .filter(_ -> !options.isWitness)
+                        .map(name -> readKeys(file.resolveSibling(name)));
         setup.run(
-                choice.membership(supported(outline(other, choice))),
+                choice.membership(supported(outline(other, choice), options)),
                 false,
                 keyFile -> {
                     if (keys.isPresent()) {
@@ -119,10 +129,16 @@ public final class JoinCommand implements Runnable {
                 });
     }
 
-    private static JoinOutline supported(JoinOutline outline) {
+    private static JoinOutline supported(JoinOutline outline, SetupOptions options) {
         Integer active = outline.formatVersion();
         if (active != null && !Build.CURRENT.supports(active)) {
             throw CliException.failed(Build.CURRENT.refusal(active));
+        }
+        if (active != null && options.isWitness && active < WITNESS_FORMAT) {
+            throw CliException.failed(
+                    "a witness needs format version "
+                            + WITNESS_FORMAT
+                            + "; run 'ashlar upgrade finalize' first");
         }
         return outline;
     }

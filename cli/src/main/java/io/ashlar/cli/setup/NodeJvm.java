@@ -10,6 +10,8 @@ import java.util.regex.Pattern;
 
 /** Command lines that start the node's classes on this process's Java runtime and class path. */
 public final class NodeJvm {
+    public static final String WITNESS_HEAP = "256m";
+
     private static final long LARGE_HEAP_BYTES = 2L << 30;
     private static final Pattern COLLECTOR =
             Pattern.compile("-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah)GC");

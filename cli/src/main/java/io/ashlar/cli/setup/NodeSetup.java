@@ -16,9 +16,12 @@ import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import tools.jackson.databind.node.StringNode;
 
@@ -67,6 +70,7 @@ final class NodeSetup {
 
     /** With a marker, the node is in its cluster already, and may have its disks. */
     NodeSetup(SetupOptions options, CommandLine command, Optional<RejoinMarker> rejoin) {
+        options.checkRole(command);
         this.rejoin = rejoin;
         this.options = options;
         this.configuration = absolute(options.configuration);
@@ -126,12 +130,12 @@ final class NodeSetup {
         lines.add("node: " + membership.node);
         String domain = options.failureDomain;
         lines.add("failureDomain: " + quoted(domain == null ? "host-" + membership.node : domain));
+        if (options.site != null) {
+            lines.add("site: " + quoted(options.site));
+        }
         lines.add("addresses:");
-        lines.add("  iscsi: " + portals(3260));
-        lines.add("  nvme: " + portals(4420));
-        lines.add("  nvmeDiscovery: " + portals(8009));
-        if (!options.rdmaAddresses.isEmpty()) {
-            lines.add("  nvmeRdma: " + oneOrList(options.portals(options.rdmaAddresses, 4420)));
+        if (!options.isWitness) {
+            addPortals(lines);
         }
         lines.add("  data: " + quoted(options.at(own, 7460)));
         lines.add("  liveness: " + quoted(options.at(own, 7461)));
@@ -141,12 +145,49 @@ final class NodeSetup {
         membership.voters.forEach(
                 (node, raft) -> lines.add("  - {node: " + node + ", raft: " + quoted(raft) + "}"));
         lines.add("metadataDirectory: " + quoted(metadata));
-        lines.add(
-                disks.stream()
-                        .map(NodeSetup::quoted)
-                        .collect(Collectors.joining(", ", "dataDirectories: [", "]")));
-        lines.add("keyFile: " + KEY_FILE);
+        if (options.isWitness) {
+            lines.add("witness: true");
+        } else {
+            lines.add(
+                    disks.stream()
+                            .map(NodeSetup::quoted)
+                            .collect(Collectors.joining(", ", "dataDirectories: [", "]")));
+            lines.add("keyFile: " + KEY_FILE);
+        }
+        addByDisk(lines, "deviceClasses", options.deviceClasses, name -> name);
+        addByDisk(lines, "indexDirectories", options.indexDirectories, NodeSetup::absolute);
         return String.join("\n", lines) + "\n";
+    }
+
+    private void addPortals(List<String> lines) {
+        lines.add("  iscsi: " + portals(3260));
+        lines.add("  nvme: " + portals(4420));
+        lines.add("  nvmeDiscovery: " + portals(8009));
+        if (!options.rdmaAddresses.isEmpty()) {
+            lines.add("  nvmeRdma: " + oneOrList(options.portals(options.rdmaAddresses, 4420)));
+        }
+    }
+
+    private static <T> void addByDisk(
+            List<String> lines, String key, Map<Path, T> values, UnaryOperator<T> normalize) {
+        if (!values.isEmpty()) {
+            lines.add(
+                    values.entrySet().stream()
+                            .map(entry ->
+                                    quoted(absolute(entry.getKey()))
+                                            + ": "
+                                            + quoted(normalize.apply(entry.getValue())))
+                            .collect(Collectors.joining(", ", key + ": {", "}")));
+        }
+    }
+
+    /** The data and index directories. */
+    private List<Path> storage() {
+        return Stream.concat(
+                        disks.stream(),
+                        options.indexDirectories.values().stream().map(NodeSetup::absolute))
+                .distinct()
+                .toList();
     }
 
     private String security(boolean isSecure) {
@@ -186,7 +227,9 @@ final class NodeSetup {
                 throw CliException.failed(findings.strip());
             }
             findings.lines().forEach(this::warn);
-            HeapSize.forDisks(disks).warning().ifPresent(this::warn);
+            if (!options.isWitness) {
+                HeapSize.forDisks(disks).warning().ifPresent(this::warn);
+            }
         } finally {
             Files.delete(draft);
             if (isMetadataNew) {
@@ -222,7 +265,7 @@ final class NodeSetup {
         }
         FileOwners.giveToNode(metadata, List.of(keyFile(), metadata.resolve(BOOTSTRAP_MARKER)));
         if (rejoin.isPresent()) {
-            FileOwners.followMetadataDirectory(metadata, disks);
+            FileOwners.followMetadataDirectory(metadata, storage());
         }
         if (tls.isPresent()) {
             tls.get().write(tlsDirectory(), metadata);
@@ -258,7 +301,7 @@ final class NodeSetup {
     /** Gives the package's user its directories, and has the unit wait for the disks. */
     private void prepareService() throws IOException {
         UserPrincipal user = serviceUser();
-        List<Path> directories = new ArrayList<>(disks);
+        List<Path> directories = new ArrayList<>(storage());
         directories.add(metadata);
         for (Path directory : directories) {
             Files.setOwner(directory, user);
@@ -267,7 +310,7 @@ final class NodeSetup {
         Files.createDirectories(MOUNTS.resolveSibling(""));
         DurableFile.write(
                 MOUNTS,
-                MountDependencies.dropIn(metadata, disks).getBytes(StandardCharsets.UTF_8),
+                MountDependencies.dropIn(metadata, storage()).getBytes(StandardCharsets.UTF_8),
                 DurableFile.PUBLIC);
     }
 }

@@ -71,7 +71,7 @@ public final class RejoinCommand implements Runnable {
                                 .formatted(options.configuration, String.join(", ", given)));
             }
             markConfigured(marker);
-        } else if (given.containsAll(Set.of("--address", "--data"))) {
+        } else if (given.contains("--address") && (given.contains("--data") || options.isWitness)) {
             source.check(spec.commandLine());
             var choice =
                     new IdChoice(options.at(options.address, SetupOptions.RAFT_PORT), id, true);

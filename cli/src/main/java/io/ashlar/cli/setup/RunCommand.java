@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +34,7 @@ public final class RunCommand implements Runnable {
             paramLabel = "SIZE",
             description =
                     "Java heap, as 768m or 4g. Default: 2g plus 128m per TiB of disk, at most half"
-                            + " of the memory.")
+                            + " of the memory; 256m for a witness.")
     private @Nullable String heap;
 
     @Option(
@@ -70,10 +71,11 @@ public final class RunCommand implements Runnable {
 
     /** The node reports what is wrong with its configuration, so that is not checked here. */
     private String sized() {
-        List<Path> disks =
-                NodeFile.readIfPossible(config.file)
-                        .map(NodeFile::dataDirectories)
-                        .orElse(List.of());
+        Optional<NodeFile> node = NodeFile.readIfPossible(config.file);
+        if (node.filter(NodeFile::isWitness).isPresent()) {
+            return NodeJvm.WITNESS_HEAP;
+        }
+        List<Path> disks = node.map(NodeFile::dataDirectories).orElse(List.of());
         HeapSize size = HeapSize.forDisks(disks);
         PrintWriter err = spec.commandLine().getErr();
         size.warning().ifPresent(warning -> err.println("ashlar: warning: " + warning));

@@ -6,10 +6,14 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -48,8 +52,8 @@ abstract sealed class SetupOptions {
         @Option(
                 names = "--data",
                 paramLabel = "DIRECTORY",
-                required = true,
-                description = "The mount point of an empty data disk; repeat it for each disk.")
+                description =
+                        "The mount point of an empty data disk; repeat it for each disk. Required, except for a witness.")
         void setData(List<Path> directories) {
             dataDirectories = directories;
         }
@@ -108,6 +112,30 @@ abstract sealed class SetupOptions {
     @Nullable String failureDomain;
 
     @Option(
+            names = "--site",
+            paramLabel = "SITE",
+            description = "Its room or building, in a cluster with two sites.")
+    @Nullable String site;
+
+    @Option(
+            names = "--witness",
+            description = "The node only votes, and has no disks, portals or cluster keys.")
+    boolean isWitness;
+
+    @Option(
+            names = "--device-class",
+            paramLabel = "DIRECTORY=nvme|ssd|hdd",
+            description = "The class of a data disk; may be repeated. Default: detected.")
+    Map<Path, String> deviceClasses = new LinkedHashMap<>();
+
+    @Option(
+            names = "--index",
+            paramLabel = "DIRECTORY=SSD",
+            description =
+                    "Keep a data disk's index and journal in a directory on an SSD, which disks may share; may be repeated.")
+    Map<Path, Path> indexDirectories = new LinkedHashMap<>();
+
+    @Option(
             names = "--config",
             paramLabel = "FILE",
             description =
@@ -149,5 +177,20 @@ abstract sealed class SetupOptions {
         return (host instanceof Inet6Address ? "[" + literal + "]" : literal)
                 + ":"
                 + (port + portOffset);
+    }
+
+    /** A server needs disks, and a witness cannot have any. */
+    void checkRole(CommandLine command) {
+        if (!isWitness && dataDirectories.isEmpty()) {
+            throw new ParameterException(command, "Missing required option: '--data=DIRECTORY'");
+        }
+        if (isWitness
+                && !(dataDirectories.isEmpty()
+                        && hostAddresses.isEmpty()
+                        && rdmaAddresses.isEmpty())) {
+            throw new ParameterException(
+                    command,
+                    "a witness has no disks or portals; leave out --data, --host-address and --rdma-address");
+        }
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Formats the capacity report. */
 public final class CapacityText {
@@ -53,11 +54,27 @@ public final class CapacityText {
                 .append(pools.render())
                 .append(encoded(capacity.pools()))
                 .append('\n')
+                .append(classes(capacity.deviceClasses()))
                 .append(domains.render());
         if (capacity.loss() != null) {
             text.append('\n').append(loss(capacity.loss()));
         }
         return text.toString();
+    }
+
+    private static String classes(@Nullable List<Schemas.ClassCapacity> classes) {
+        if (classes == null) {
+            return "";
+        }
+        Table table = new Table("CLASS", "DEVICES", "CAPACITY", "USED", "LEFT");
+        classes.forEach(each ->
+                table.row(
+                        each.name(),
+                        each.devices(),
+                        size(each.capacityBytes()),
+                        size(each.usedBytes()),
+                        size(each.leftBytes())));
+        return table.render() + "\n";
     }
 
     /** Empty if no pool has stripes. */

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -184,9 +185,11 @@ public final class StatusText {
                     node.id(),
                     state(node),
                     node.voter() ? "yes" : "no",
-                    node.failureDomain(),
+                    node.site() == null
+                            ? node.failureDomain()
+                            : node.site() + "/" + node.failureDomain(),
                     node.weight(),
-                    node.addresses().iscsi(),
+                    Boolean.TRUE.equals(node.witness()) ? "(witness)" : node.addresses().iscsi(),
                     node.primaries(),
                     node.replicas(),
                     node.volumes(),
@@ -228,6 +231,12 @@ public final class StatusText {
         text.append("node         ").append(node.id()).append('\n');
         text.append("state        ").append(state(node)).append('\n');
         text.append("incarnation  ").append(node.incarnation()).append('\n');
+        if (Boolean.TRUE.equals(node.witness())) {
+            text.append("role         witness\n");
+        }
+        if (node.site() != null) {
+            text.append("site         ").append(node.site()).append('\n');
+        }
         text.append("domain       ").append(node.failureDomain()).append('\n');
         text.append("weight       ").append(node.weight()).append('\n');
         text.append("votes        ").append(node.voter() ? "yes" : "no").append('\n');
@@ -251,7 +260,9 @@ public final class StatusText {
                 .append('\n');
         text.append("volumes      owns ").append(node.volumes()).append('\n');
         text.append(left(node)).append('\n');
-        Table table = new Table("DEVICE", "USED", "CAPACITY", "FILE SYSTEM USED", "FREE", "STATE");
+        Table table =
+                new Table(
+                        "DEVICE", "USED", "CAPACITY", "FILE SYSTEM USED", "FREE", "CLASS", "STATE");
         for (Schemas.Device device : node.devices()) {
             table.row(
                     device.id(),
@@ -259,7 +270,11 @@ public final class StatusText {
                     size(List.of(device), false),
                     size(device.fileSystemUsedBytes()),
                     size(device.fileSystemFreeBytes()),
-                    deviceState(device));
+                    Objects.requireNonNullElse(device.deviceClass(), "-"),
+                    deviceState(device)
+                            + (device.indexDirectory() == null
+                                    ? ""
+                                    : ", index in " + device.indexDirectory()));
         }
         return text.append(table.render()).toString();
     }
@@ -500,7 +515,30 @@ public final class StatusText {
                     VolumeText.qos(pool.qos()));
         }
         return table.render()
-                + pools.stream().map(StatusText::coding).collect(Collectors.joining());
+                + pools.stream()
+                        .map(pool -> layout(pool) + coding(pool))
+                        .collect(Collectors.joining());
+    }
+
+    private static String layout(Schemas.Pool pool) {
+        Schemas.PoolLayout layout = pool.layout();
+        if (layout == null) {
+            return "";
+        }
+        return "pool "
+                + pool.name()
+                + " has its replicas on "
+                + Objects.requireNonNullElse(layout.deviceClass(), "any")
+                + " devices"
+                + (layout.sites().isEmpty() ? "" : " in " + String.join(" and ", layout.sites()))
+                + (layout.fragmentClass() == null
+                        ? ""
+                        : ", and its fragments on " + layout.fragmentClass() + " devices")
+                + (layout.misplacedGroups() == 0
+                        ? ""
+                        : "; %s of %s groups have yet to move"
+                                .formatted(layout.misplacedGroups(), pool.placementGroups()))
+                + "\n";
     }
 
     private static String coding(Schemas.Pool pool) {
@@ -543,6 +581,7 @@ public final class StatusText {
         return "host  "
                 + host.name()
                 + (host.project() == null ? "" : ", in project " + host.project())
+                + (host.site() == null ? "" : ", in site " + host.site())
                 + (Boolean.TRUE.equals(host.fenced())
                         ? " (fenced: it has no access to any volume)"
                         : "")

@@ -92,7 +92,9 @@ public final class JoinOperations {
         String hash = joinTokenOf(caller);
 
         CertificateAuthority.Subject subject = subject(secure, wanted);
-        String clusterKeys = clusterKeys(secure);
+        boolean isWitness =
+                Boolean.TRUE.equals(wanted.witness()) || control.newest().isWitness(subject.node());
+        String clusterKeys = isWitness ? null : clusterKeys(secure);
         String id = tokens.check(hash).id();
         return tokens.use(
                 hash,

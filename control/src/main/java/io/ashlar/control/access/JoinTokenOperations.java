@@ -48,6 +48,9 @@ public final class JoinTokenOperations {
 
     public Schemas.NewJoinToken create(@Nullable Long seconds, Caller caller) {
         ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);
+        if (control.newest().isWitness(self)) {
+            throw ControlException.ofWitness();
+        }
         Duration lifetime =
                 seconds == null
                         ? LIFETIME_DEFAULT

@@ -118,16 +118,18 @@ public final class KeyOperations {
         return answer.keys() == null ? List.of() : answer.keys().ids();
     }
 
-    /** The keys that this node and every reachable node have, so that all of them can decrypt. */
+    /** The keys that this node and every reachable server have, so that all of them can decrypt. */
     public ClusterKeys shared() {
         LocalKeys own = local.keys();
         if (own.keys().ids().isEmpty()) {
             throw noKey(own);
         }
         List<KeyId> shared = new ArrayList<>(own.keys().ids());
-        cluster.answers(control.current())
+        ControlState state = control.current();
+        cluster.answers(state)
                 .forEach((node, answer) -> {
-                    shared.removeIf(id -> !ids(answer).contains(id.toString()));
+                    shared.removeIf(
+                            id -> !state.isWitness(node) && !ids(answer).contains(id.toString()));
                     if (shared.isEmpty()) {
                         throw lacks(node, own.keys().ids().getLast().toString());
                     }
@@ -135,7 +137,10 @@ public final class KeyOperations {
         return own.keys().only(shared);
     }
 
-    private static ControlException noKey(LocalKeys own) {
+    private ControlException noKey(LocalKeys own) {
+        if (control.newest().isWitness(local.self().node())) {
+            return ControlException.ofWitness();
+        }
         return ControlException.conflict(
                 "no_key",
                 "this node has no cluster key, which is required to store secrets"
@@ -220,7 +225,7 @@ public final class KeyOperations {
         ControlState state = control.current();
         Map<NodeId, Schemas.Local> answers = cluster.answers(state);
         List<String> known = own.keys().ids().stream().map(KeyId::toString).toList();
-        for (NodeRecord node : state.nodes().values()) {
+        for (NodeRecord node : state.servers()) {
             Schemas.Local answer = answers.get(node.id());
             if (answer == null) {
                 throw ControlException.unavailable(

@@ -169,7 +169,7 @@ public final class RepositoryOperations {
         Repositories.named(state, name);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<Schemas.RepositoryCheck>> checks = new ArrayList<>();
-            for (NodeRecord node : state.nodes().values()) {
+            for (NodeRecord node : state.servers()) {
                 checks.add(
                         threads.submit(() ->
                                 node.id().equals(local.self().node())

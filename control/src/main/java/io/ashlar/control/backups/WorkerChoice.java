@@ -50,7 +50,7 @@ final class WorkerChoice {
                 failed.isPresent()
                         ? Comparator.comparing(node -> node.id().compareTo(failed.get()) <= 0)
                         : Comparator.comparing(node -> tasks.getOrDefault(node.process(), 0));
-        return state.nodes().values().stream()
+        return state.servers().stream()
                 .filter(node -> isReachable.test(node.process()))
                 .filter(node -> tasks.getOrDefault(node.process(), 0) < TASKS_PER_NODE_MAX)
                 .filter(node ->

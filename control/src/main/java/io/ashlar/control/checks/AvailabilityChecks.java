@@ -62,7 +62,7 @@ final class AvailabilityChecks {
         if (groups.unavailable() > 0) {
             raise.accept(
                     HealthCode.GROUPS_UNAVAILABLE.about(
-                            "pool/" + pool,
+                            Subjects.pool(pool),
                             message.formatted(
                                     pool, groups.unavailable(), groups.total(), "unavailable"),
                             "start the nodes that are down; 'ashlar status' gives the reasons"));
@@ -70,7 +70,7 @@ final class AvailabilityChecks {
         if (groups.degraded() > 0) {
             raise.accept(
                     HealthCode.GROUPS_DEGRADED.about(
-                            "pool/" + pool,
+                            Subjects.pool(pool),
                             message.formatted(pool, groups.degraded(), groups.total(), "degraded"),
                             "bring back the missing nodes or disks, and wait for the catch-up;"
                                     + " 'ashlar job list' shows rebuilds"));

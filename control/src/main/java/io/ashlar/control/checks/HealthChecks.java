@@ -60,6 +60,7 @@ public final class HealthChecks {
         Set<Condition> found = new LinkedHashSet<>(); // several nodes may report the same one
         Consumer<Condition> raise = found::add;
         AvailabilityChecks.run(survey, raise);
+        LayoutChecks.run(survey, raise);
         CodingChecks.run(survey, raise);
         NodeChecks.run(survey, raise);
         JoinChecks.run(survey, raise);

@@ -16,6 +16,11 @@ public enum HealthCode {
     NOT_FOUNDED(CRITICAL, "No volume can be created."),
     GROUPS_UNAVAILABLE(CRITICAL, "I/O to these placement groups waits, and then fails."),
     GROUPS_DEGRADED(WARNING, "Volumes are available, with fewer replicas than the pool asks for."),
+    LAST_REPLICA(
+            WARNING,
+            "One more failed disk loses this data, and one more stopped node its service."),
+    SITE_REDUNDANCY_LOST(WARNING, "If that site fails, this data is unavailable until it returns."),
+    LAYOUT_UNSAFE(WARNING, "The cluster does not survive a failure that its layout is meant for."),
     FRAGMENTS_UNAVAILABLE(CRITICAL, "Reads of some erasure-coded data wait, and then fail."),
     FRAGMENTS_DEGRADED(
             WARNING, "Erasure-coded data is available, with less redundancy and slower reads."),

@@ -2,6 +2,7 @@ package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
@@ -23,7 +24,9 @@ final class KeyChecks {
     static void run(ClusterSurvey survey, Consumer<Condition> raise) {
         ControlState state = survey.state();
         SortedMap<String, Users> users = usersByKey(state);
-        survey.answers().values().forEach(answer -> checkNode(state, answer, users, raise));
+        survey.answers().values().stream()
+                .filter(answer -> !state.isWitness(new NodeId(answer.node())))
+                .forEach(answer -> checkNode(state, answer, users, raise));
         long unencrypted =
                 state.hosts().values().stream().filter(host -> host.clear().isPresent()).count();
         if (unencrypted > 0) {

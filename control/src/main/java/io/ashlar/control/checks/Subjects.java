@@ -18,6 +18,10 @@ public final class Subjects {
         return "node/" + id;
     }
 
+    static String pool(String name) {
+        return "pool/" + name;
+    }
+
     static String volume(String name) {
         return "volume/" + name;
     }

@@ -10,8 +10,10 @@ import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Peers;
 import io.ashlar.control.views.CodingViews;
+import io.ashlar.control.views.LayoutViews;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -51,11 +53,19 @@ public final class CapacityOperations {
                         .toList();
         NodeRecord node = control.newest().nodes().get(local.self().node());
         SortedMap<String, Long> availableByDevice = new TreeMap<>();
+        List<Schemas.ClassCapacity> classes = new ArrayList<>();
         for (ChunkDevice device : devices) {
             Space space = device.space();
             capacity += space.capacityBytes();
             used += space.usedBytes();
-            available += node != null && node.isDraining(device.id()) ? 0 : space.availableBytes();
+            long left = node != null && node.isDraining(device.id()) ? 0 : space.availableBytes();
+            available += left;
+            String name = LayoutViews.classOf(node, device.id());
+            if (name != null) {
+                classes.add(
+                        new Schemas.ClassCapacity(
+                                name, 1, space.capacityBytes(), space.usedBytes(), left));
+            }
             availableByDevice.put(device.id().toString(), space.availableBytes());
             blocks(device).forEach((pool, count) -> blocks.merge(pool, count, Long::sum));
         }
@@ -70,7 +80,8 @@ public final class CapacityOperations {
                 growth.samples(),
                 growth.seconds(),
                 availableByDevice,
-                CodingViews.of(local.encodedSpace()));
+                CodingViews.of(local.encodedSpace()),
+                CapacityViews.byClass(classes.stream()));
     }
 
     private SortedMap<Integer, Long> blocks(ChunkDevice device) {

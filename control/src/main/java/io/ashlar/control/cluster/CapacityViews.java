@@ -2,23 +2,30 @@ package io.ashlar.control.cluster;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.LocalCapacity;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.control.views.CodingViews;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Computes capacity figures from one control state and the nodes' reports. */
@@ -49,7 +56,35 @@ final class CapacityViews {
                         .filter(node -> !answers.containsKey(node))
                         .map(NodeId::value)
                         .toList(),
-                lost == null ? null : loss(lost));
+                lost == null ? null : loss(lost),
+                classes());
+    }
+
+    private @Nullable List<Schemas.ClassCapacity> classes() {
+        List<Schemas.ClassCapacity> classes =
+                byClass(
+                        answers.values().stream()
+                                .map(LocalCapacity::deviceClasses)
+                                .filter(Objects::nonNull)
+                                .flatMap(List::stream));
+        return classes.size() > 1 ? classes : null;
+    }
+
+    /** Sums the entries of each class. */
+    static List<Schemas.ClassCapacity> byClass(Stream<Schemas.ClassCapacity> entries) {
+        SortedMap<String, Schemas.ClassCapacity> sums = new TreeMap<>();
+        entries.forEach(entry ->
+                sums.merge(
+                        entry.name(),
+                        entry,
+                        (a, b) ->
+                                new Schemas.ClassCapacity(
+                                        a.name(),
+                                        a.devices() + b.devices(),
+                                        a.capacityBytes() + b.capacityBytes(),
+                                        a.usedBytes() + b.usedBytes(),
+                                        a.leftBytes() + b.leftBytes())));
+        return List.copyOf(sums.values());
     }
 
     private long sum(Predicate<NodeId> nodes, ToLongFunction<LocalCapacity> bytes) {
@@ -113,12 +148,37 @@ final class CapacityViews {
         for (Map.Entry<NodeId, Integer> share : groups.entrySet()) {
             LocalCapacity node = answers.get(share.getKey());
             if (node != null) {
-                double free = node.availableBytes();
+                double free = availableBytes(node, pool);
                 least = Math.min(least, free * pool.pgCount() / share.getValue());
-                least = Math.min(least, bytesPerGroup(node, replicas) * pool.pgCount());
+                least =
+                        Math.min(
+                                least,
+                                bytesPerGroup(
+                                                node,
+                                                replicas,
+                                                id -> isOfClass(share.getKey(), id, pool))
+                                        * pool.pgCount());
             }
         }
         return least == Double.MAX_VALUE ? 0 : (long) least;
+    }
+
+    /** On the devices that may get the pool's replicas. */
+    private static long availableBytes(LocalCapacity node, Pool pool) {
+        Optional<String> wanted = pool.layout().deviceClass().map(DeviceClass::text);
+        List<Schemas.ClassCapacity> classes = node.deviceClasses();
+        return wanted.isEmpty() || classes == null
+                ? node.availableBytes()
+                : classes.stream()
+                        .filter(each -> each.name().equals(wanted.get()))
+                        .mapToLong(Schemas.ClassCapacity::leftBytes)
+                        .sum();
+    }
+
+    private boolean isOfClass(NodeId id, String device, Pool pool) {
+        NodeRecord node = state.nodes().get(id);
+        return node == null
+                || pool.layout().acceptsClassOf(node, new DeviceId(UUID.fromString(device)));
     }
 
     /**
@@ -127,11 +187,14 @@ final class CapacityViews {
      *
      * @param replicas of the pool, by device id
      */
-    private static double bytesPerGroup(LocalCapacity node, Map<String, Integer> replicas) {
+    private static double bytesPerGroup(
+            LocalCapacity node, Map<String, Integer> replicas, Predicate<String> isOfClass) {
         Map<String, Long> devices = node.deviceAvailableBytes();
         return (devices == null ? Map.<String, Long>of() : devices)
                 .entrySet().stream()
-                        .filter(each -> each.getValue() == 0 || replicas.containsKey(each.getKey()))
+                        .filter(each ->
+                                (each.getValue() == 0 && isOfClass.test(each.getKey()))
+                                        || replicas.containsKey(each.getKey()))
                         .mapToDouble(each ->
                                 (double) each.getValue() / replicas.getOrDefault(each.getKey(), 1))
                         .min()
@@ -140,7 +203,7 @@ final class CapacityViews {
 
     private List<Schemas.DomainCapacity> domains() {
         SortedMap<String, List<NodeId>> domains = new TreeMap<>();
-        for (NodeRecord node : state.nodes().values()) {
+        for (NodeRecord node : state.servers()) {
             domains.computeIfAbsent(node.failureDomain(), _ -> new ArrayList<>()).add(node.id());
         }
         Map<Integer, Long> promisedPerGroup =
@@ -215,14 +278,19 @@ final class CapacityViews {
             }
         }
         List<String> problems = new ArrayList<>();
-        long domains =
-                state.nodes().values().stream()
+        List<NodeRecord> remaining =
+                state.servers().stream()
                         .filter(node -> !node.id().equals(lost) && takesCopies(node))
-                        .map(NodeRecord::failureDomain)
-                        .distinct()
-                        .count();
+                        .toList();
         boolean isRemade = true;
         for (Pool pool : state.pools().values()) {
+            List<PoolLayout> parts = pool.layout().parts();
+            int share = parts.size() > 1 ? pool.replicas() / parts.size() : Integer.MAX_VALUE;
+            int domains =
+                    parts.stream()
+                            .mapToInt(
+                                    part -> Math.min(share, part.domainsAmong(remaining.stream())))
+                            .sum();
             if (pool.replicas() > domains) {
                 isRemade = false;
                 problems.add(
@@ -236,11 +304,13 @@ final class CapacityViews {
                                 + " rebuilt");
             }
             int width = pool.coding().code().map(ErasureCode::width).orElse(0);
-            if (width > domains) {
+            int fragmentDomains =
+                    PoolLayout.ANY.domainsAmong(pool.layout().forFragments(remaining).stream());
+            if (width > fragmentDomains) {
                 isRemade = false;
                 problems.add(
                         "the code of pool %s needs %s failure domains, and %s would be left; add a node to have its fragments rebuilt"
-                                .formatted(pool.name(), width, domains));
+                                .formatted(pool.name(), width, fragmentDomains));
             }
         }
         long capacity = sum(node -> !node.equals(lost), LocalCapacity::capacityBytes);

@@ -19,12 +19,14 @@ import io.ashlar.control.views.CodingViews;
 import io.ashlar.control.views.CopyingViews;
 import io.ashlar.control.views.HealthRules;
 import io.ashlar.control.views.JobViews;
+import io.ashlar.control.views.LayoutViews;
 import io.ashlar.control.views.LinkViews;
 import io.ashlar.control.views.ProjectStatus;
 import io.ashlar.control.views.ScrubViews;
 import io.ashlar.control.views.UpgradeViews;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,7 +170,9 @@ public final class ClusterOperations {
                 space == null ? null : space.sizeBytes(),
                 (int) replicas,
                 node != null && node.isDraining(device.id()),
-                CodingViews.anyPool(state, coding -> coding.holders().containsKey(device.id())));
+                CodingViews.anyPool(state, coding -> coding.holders().containsKey(device.id())),
+                LayoutViews.classOf(node, device.id()),
+                device.indexDirectory().map(Path::toString).orElse(null));
     }
 
     /** The status as the caller's project may see it. */

@@ -4,6 +4,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
@@ -22,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Drains and replaces devices. */
+/** Drains, classifies and replaces devices. */
 public final class DeviceOperations {
 
     private static final int GROUPS_NAMED = 5;
@@ -44,6 +45,15 @@ public final class DeviceOperations {
         }
         NodeId id = Lookup.node(control.current(), node).id();
         control.submit(new ClusterCommand.DrainDevice(id, parse(device), isDraining));
+        return request;
+    }
+
+    public Schemas.DeviceSettings set(String node, String device, Schemas.DeviceSettings request) {
+        Optional<DeviceClass> wanted =
+                LayoutSettings.deviceClass(
+                        ControlException.required(request.deviceClass(), "deviceClass"), "auto");
+        NodeId id = Lookup.node(control.current(), node).id();
+        control.submit(new ClusterCommand.SetDeviceClass(id, parse(device), wanted));
         return request;
     }
 

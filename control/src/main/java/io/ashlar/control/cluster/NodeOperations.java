@@ -66,19 +66,25 @@ public final class NodeOperations {
         return cluster.node(text);
     }
 
-    /** Sets a node's weight or failure domain, and returns the node. */
+    /** Sets a node's weight, failure domain or site, and returns the node. */
     public Schemas.Node set(String text, Schemas.NodeSettings settings) {
         Integer weight = settings.weight();
-        if (weight == null && settings.failureDomain() == null) {
+        boolean setsShare = weight != null || settings.failureDomain() != null;
+        if (!setsShare && settings.site() == null) {
             throw ControlException.invalid(
-                    "no setting is given", "give 'weight', 'failureDomain' or both");
+                    "no setting is given", "give 'weight', 'failureDomain' or 'site'");
         }
         NodeRecord node = Lookup.node(control.current(), text);
-        control.submit(
-                new ClusterCommand.SetNode(
-                        node.id(),
-                        weight == null ? OptionalInt.empty() : OptionalInt.of(weight),
-                        Optional.ofNullable(settings.failureDomain())));
+        if (setsShare) {
+            control.submit(
+                    new ClusterCommand.SetNode(
+                            node.id(),
+                            weight == null ? OptionalInt.empty() : OptionalInt.of(weight),
+                            Optional.ofNullable(settings.failureDomain())));
+        }
+        if (settings.site() != null) {
+            control.submit(new ClusterCommand.SetNodeSite(node.id(), settings.site()));
+        }
         return cluster.node(text);
     }
 
@@ -104,6 +110,7 @@ public final class NodeOperations {
                         "node " + text + " is empty, but it still runs and would register again",
                         "stop its process, then remove it");
             }
+            control.check(new ClusterCommand.RemoveNode(node)); // before it loses its vote
             if (!ChangeRequest.isCurrentDryRun()) {
                 takeOut(node);
             }

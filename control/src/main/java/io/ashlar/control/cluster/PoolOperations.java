@@ -9,14 +9,18 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolLayout;
+import io.ashlar.metadata.cluster.rules.LayoutRules;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.planning.Planner;
+import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,9 +59,15 @@ public final class PoolOperations {
             throw ControlException.invalid("'name' is missing", "give the pool's name");
         }
         int groups = request.placementGroups() == null ? GROUPS_DEFAULT : request.placementGroups();
-        int replicas = request.replicas() == null ? REPLICAS_DEFAULT : request.replicas();
+        ControlState state = control.current();
+        PoolLayout layout = LayoutSettings.of(state, request);
+        int replicas =
+                Objects.requireNonNullElse(
+                        request.replicas(),
+                        Topology.defaultReplicas(state, layout, REPLICAS_DEFAULT));
         int inSyncMin =
-                request.inSyncMin() == null ? defaultMinimum(replicas) : request.inSyncMin();
+                Objects.requireNonNullElse(
+                        request.inSyncMin(), Topology.defaultMinimum(layout, replicas));
         if (groups < 1 || groups > Limits.GROUPS_PER_POOL_MAX) {
             throw ControlException.invalid(
                     groups + " placement groups",
@@ -72,17 +82,27 @@ public final class PoolOperations {
                 request.compression() == null
                         ? Compression.NONE
                         : compression(request.compression());
-        ControlState state = control.current();
+        Pool planned = new Pool(0, name, groups, replicas, inSyncMin, compression).with(layout);
+        String problem = LayoutRules.problem(state, planned);
+        if (problem != null) {
+            throw ControlException.of(
+                    new Outcome.Rejected(
+                            state.index(), Outcome.Reason.INVALID, "pool " + name + " " + problem));
+        }
         List<Placement> placements;
         try {
-            placements = Planner.place(groups, replicas, state.nodes().values());
+            placements = Planner.place(groups, replicas, layout, state.servers());
         } catch (IllegalArgumentException e) {
             throw ControlException.invalid(
                     "pool " + name + " cannot be placed: " + e.getMessage(),
                     "uncordon a node, or add one with a data device");
         }
+        var create =
+                new ClusterCommand.CreatePool(name, replicas, inSyncMin, compression, placements);
         control.submit(
-                new ClusterCommand.CreatePool(name, replicas, inSyncMin, compression, placements));
+                layout.equals(PoolLayout.ANY)
+                        ? create
+                        : new ClusterCommand.CreatePoolWithLayout(create, layout));
         return named(control.current(), name);
     }
 
@@ -91,10 +111,11 @@ public final class PoolOperations {
         Optional<Compression> compression =
                 Optional.ofNullable(wanted.compression()).map(PoolOperations::compression);
         if (wanted.equals(
-                new Schemas.PoolSettings(null, null, null, null, null, null, wanted.force()))) {
+                new Schemas.PoolSettings(
+                        null, null, null, null, null, null, wanted.force(), null, null, null))) {
             throw ControlException.invalid(
                     "no setting is given",
-                    "give 'compression', 'replicas', 'inSyncMin', 'placementGroups', 'code' or 'coldSeconds'");
+                    "give 'compression', 'replicas', 'inSyncMin', 'placementGroups', 'code', 'coldSeconds', 'sites', 'deviceClass' or 'fragmentClass'");
         }
         ControlState state = control.current();
         Schemas.Pool pool = named(state, name);
@@ -102,43 +123,91 @@ public final class PoolOperations {
         if (wanted.placementGroups() != null) {
             commands.add(new ClusterCommand.SplitPool(pool.id(), wanted.placementGroups()));
         }
-        if (wanted.replicas() != null || wanted.inSyncMin() != null) {
-            int replicas = Objects.requireNonNullElse(wanted.replicas(), pool.replicas());
-            if (replicas > pool.replicas()) {
-                checkDomains(state, replicas);
-                checkSpace(capacity.get(), name, replicas);
-            }
-            commands.add(
-                    new ClusterCommand.SetReplicas(
-                            pool.id(),
-                            replicas,
-                            Objects.requireNonNullElse(
-                                    wanted.inSyncMin(), defaultMinimum(replicas))));
-        }
+        Pool present = Objects.requireNonNull(state.pools().get(pool.id()));
+        replicasAndLayout(state, present, wanted).ifPresent(commands::add);
         compression.ifPresent(
                 each -> commands.add(new ClusterCommand.CompressPool(pool.id(), each)));
-        CodingSettings.command(
-                        Objects.requireNonNull(state.pools().get(pool.id())), wanted, capacity)
-                .ifPresent(commands::add);
-        // A command that would be refused goes first, so that nothing is changed.
-        commands.stream()
-                .sorted(Comparator.comparing(command -> isApplicable(state, command)))
-                .forEach(control::submit);
+        CodingSettings.command(present, wanted, capacity).ifPresent(commands::add);
+        inApplicableOrder(state, commands).forEach(control::submit);
         return named(control.current(), name);
     }
 
-    private static boolean isApplicable(ControlState state, Command command) {
-        return ControlStateMachine.apply(state, state.index(), command).outcome()
-                instanceof Outcome.Applied;
+    private Optional<Command> replicasAndLayout(
+            ControlState state, Pool pool, Schemas.PoolSettings wanted) {
+        PoolLayout layout = LayoutSettings.of(state, pool.layout(), wanted);
+        boolean beginsToSpan = layout.spansSites() && !pool.layout().spansSites();
+        int replicas =
+                Objects.requireNonNullElse(
+                        wanted.replicas(),
+                        beginsToSpan
+                                ? Math.max(
+                                        pool.replicas(),
+                                        Topology.defaultReplicas(state, layout, pool.replicas()))
+                                : pool.replicas());
+        if (replicas > pool.replicas()) {
+            checkDomains(state, replicas);
+            checkSpace(capacity.get(), pool.name(), replicas);
+        }
+        if (!layout.deviceClass().equals(pool.layout().deviceClass())) {
+            LayoutSettings.checkSpace(pool, layout, capacity.get());
+        }
+        boolean setsReplicas =
+                wanted.replicas() != null || wanted.inSyncMin() != null || beginsToSpan;
+        var command =
+                new ClusterCommand.SetReplicas(
+                        pool.id(),
+                        replicas,
+                        Objects.requireNonNullElse(
+                                wanted.inSyncMin(),
+                                setsReplicas
+                                        ? Topology.defaultMinimum(layout, replicas)
+                                        : pool.inSyncMinWanted()));
+        return layout.equals(pool.layout())
+                ? Optional.<Command>of(command).filter(_ -> setsReplicas)
+                : Optional.of(new ClusterCommand.SetLayout(command, layout));
+    }
+
+    /**
+     * Orders commands so that each can be applied after those before it.
+     *
+     * @throws ControlException if there is no such order; nothing has been changed then
+     */
+    private static List<Command> inApplicableOrder(ControlState state, List<Command> commands) {
+        List<Command> left = new ArrayList<>(commands);
+        List<Command> ordered = new ArrayList<>();
+        ControlState changed = state;
+        while (!left.isEmpty()) {
+            ControlState before = changed;
+            Command next =
+                    left.stream()
+                            .filter(command ->
+                                    apply(before, command).outcome() instanceof Outcome.Applied)
+                            .findFirst()
+                            .orElse(left.getFirst());
+            Result result = apply(before, next);
+            if (result.outcome() instanceof Outcome.Rejected rejected) {
+                throw ControlException.of(rejected);
+            }
+            changed = result.state();
+            left.remove(next);
+            ordered.add(next);
+        }
+        return ordered;
+    }
+
+    private static Result apply(ControlState state, Command command) {
+        return ControlStateMachine.apply(state, state.index() + 1, command);
+    }
+
+    /** The raw bytes of a pool's replicas. */
+    static long replicatedBytes(Schemas.PoolCapacity pool) {
+        return pool.usedBytes() - (pool.encoded() == null ? 0 : pool.encoded().fragmentBytes());
     }
 
     /** Copies that fill the disks would stop the writes of all pools. */
     static void checkSpace(Schemas.Capacity capacity, String name, int replicas) {
         for (Schemas.PoolCapacity pool : capacity.pools()) {
-            long replicated =
-                    pool.usedBytes()
-                            - (pool.encoded() == null ? 0 : pool.encoded().fragmentBytes());
-            long needed = replicated / pool.replicas() * (replicas - pool.replicas());
+            long needed = replicatedBytes(pool) / pool.replicas() * (replicas - pool.replicas());
             long free = pool.leftBytes() * pool.replicas();
             if (pool.name().equals(name) && needed > free) {
                 throw ControlException.conflict(
@@ -151,10 +220,6 @@ public final class PoolOperations {
                         "add disks or nodes first; 'ashlar capacity' shows what is left");
             }
         }
-    }
-
-    private static int defaultMinimum(int replicas) {
-        return Math.max(1, replicas - 1);
     }
 
     private static void checkDomains(ControlState state, int replicas) {

@@ -3,6 +3,7 @@ package io.ashlar.control.cluster;
 import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
+import io.ashlar.control.views.LayoutViews;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.jobs.JobCommand;
@@ -61,7 +62,12 @@ public final class SettingsOperations {
         if (setsVoters) {
             control.submit(new ClusterCommand.SetVoters(voters));
         }
-        if (!setsVoters || !wanted.equals(present)) {
+        String site = request.preferredSite();
+        boolean setsSite = site != null && !site.equals(state.sites().preferred());
+        if (setsSite) {
+            control.submit(new ClusterCommand.PreferSite(Objects.requireNonNull(site)));
+        }
+        if (!(setsVoters || setsSite) || !wanted.equals(present)) {
             control.submit(new JobCommand.ChangeSettings(present, wanted));
         }
         return view(control.newest());
@@ -77,6 +83,7 @@ public final class SettingsOperations {
                 settings.copyBytesPerSecondMax(),
                 settings.explicitAlua(),
                 settings.trash().toSeconds(),
-                state.administration().voters());
+                state.administration().voters(),
+                LayoutViews.site(state.sites().preferred()));
     }
 }

@@ -54,6 +54,13 @@ public final class ControlException extends RuntimeException {
         return new ControlException(Kind.CONFLICT, code, message, remedy);
     }
 
+    public static ControlException ofWitness() {
+        return conflict(
+                "witness",
+                "this node is a witness, and has no cluster keys",
+                "send the request to a server");
+    }
+
     public static ControlException internal(String code, String message, String remedy) {
         return new ControlException(Kind.INTERNAL, code, message, remedy);
     }

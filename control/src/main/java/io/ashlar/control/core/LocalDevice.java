@@ -12,4 +12,12 @@ import java.util.Optional;
  * @param failure the reason, if it has failed
  */
 public record LocalDevice(
-        DeviceId id, Path directory, Optional<ChunkDevice> device, Optional<String> failure) {}
+        DeviceId id, Path directory, Optional<ChunkDevice> device, Optional<String> failure) {
+    /**
+     * Where its index and journal are, if on another disk. Empty for a failed device, whose disk
+     * may hang.
+     */
+    public Optional<Path> indexDirectory() {
+        return device.flatMap(ChunkDevice::indexDirectory);
+    }
+}

@@ -29,6 +29,12 @@ final class RequiredRole {
             }
             case ClusterCommand.SetAdminState _,
                     ClusterCommand.SetNode _,
+                    ClusterCommand.SetNodeSite _,
+                    ClusterCommand.SetDeviceClass _,
+                    ClusterCommand.PreferSite _,
+                    ClusterCommand.CreatePoolWithLayout _,
+                    ClusterCommand.SetLayout _,
+                    ClusterCommand.SetCoding _,
                     ClusterCommand.DrainDevice _,
                     ClusterCommand.ReplaceNode _,
                     ClusterCommand.RemoveNode _,

@@ -42,6 +42,15 @@ public final class HostOperations {
         return ClusterViews.plain(state).host(name);
     }
 
+    public Schemas.Host set(String host, Schemas.HostSettings settings) {
+        String name = InitiatorName.parse(host);
+        if (settings.site() == null) {
+            throw ControlException.invalid("no setting is given", "give 'site'");
+        }
+        control.submit(new HostCommand.SetHostSite(name, settings.site()));
+        return show(name);
+    }
+
     public Schemas.Host create(Schemas.CreateHost request) {
         if (request.name() == null || request.name().isBlank()) {
             throw ControlException.invalid("'name' is missing", "give the host's initiator name");

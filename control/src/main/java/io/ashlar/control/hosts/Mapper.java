@@ -47,7 +47,7 @@ public final class Mapper {
                         ? new SnapshotCommand.MapSnapshot(
                                 mapping,
                                 Lookup.snapshot(volume, name.substring(separator + 1)).layer(),
-                                volumes.owner(state))
+                                volumes.owner(state, volume.pool()))
                         : compatible(mapping, state);
         long lun = control.submit(command).value();
         MappingMode mode = mapping.mode();

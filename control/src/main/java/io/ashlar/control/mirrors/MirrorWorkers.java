@@ -49,7 +49,7 @@ public final class MirrorWorkers {
             return Set.of();
         }
         List<NodeId> alive =
-                state.nodes().values().stream()
+                state.servers().stream()
                         .filter(node ->
                                 node.process().equals(local.self())
                                         || local.hasHeartbeat(node.process(), ALIVE))

@@ -195,7 +195,7 @@ public final class PairingOperations {
         return checked(
                 given != null
                         ? given
-                        : control.newest().nodes().values().stream()
+                        : control.newest().servers().stream()
                                 .map(node -> node.addresses().api())
                                 .limit(Limits.MIRROR_ADDRESSES_MAX)
                                 .toList());

@@ -98,7 +98,7 @@ public final class CloneOperations {
         ControlState state = control.current();
         Source source = source(state, volume, snapshot);
         var id = source.volume().id();
-        ProcessId owner = volumes.owner(state);
+        ProcessId owner = volumes.owner(state, source.volume().pool());
         LongFunction<SnapshotCommand.CreateClone> command =
                 accessEpoch ->
                         new SnapshotCommand.CreateClone(

@@ -2,6 +2,7 @@ package io.ashlar.control.views;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Health;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.Naa;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -19,6 +20,7 @@ import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.planning.Obstacle;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -30,7 +32,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +98,7 @@ public final class ClusterViews {
         List<Schemas.Device> devices =
                 up && answer != null
                         ? answer.devices()
-                        : node.devices().stream().map(d -> unknown(d.value())).toList();
+                        : node.devices().stream().map(d -> unknown(node, d)).toList();
         return new Schemas.Node(
                 node.id().value(),
                 up,
@@ -129,7 +130,9 @@ public final class ClusterViews {
                 devices,
                 up && answer != null ? answer.links() : null,
                 UpgradeViews.build(state, node.id()),
-                CodingViews.anyPool(state, coding -> coding.holdsOn(node.id())));
+                CodingViews.anyPool(state, coding -> coding.holdsOn(node.id())),
+                flag(node.isWitness()),
+                LayoutViews.site(node.site()));
     }
 
     private @Nullable String obstacle(NodeRecord node) {
@@ -140,9 +143,24 @@ public final class ClusterViews {
         return obstacle == null ? null : obstacle + ", or uncordon this one";
     }
 
-    private static Schemas.Device unknown(UUID id) {
+    private static Schemas.Device unknown(NodeRecord node, DeviceId id) {
         return new Schemas.Device(
-                id, null, null, null, null, null, null, null, null, null, null, null, null, null);
+                id.value(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                LayoutViews.classOf(node, id),
+                null);
     }
 
     public List<Schemas.Pool> pools() {
@@ -165,7 +183,8 @@ public final class ClusterViews {
                                                 .filter(this::isNoView)
                                                 .count(),
                                 qosIfAny(state.qos().ofPool(pool.id())),
-                                CodingViews.of(pool.coding())))
+                                CodingViews.of(pool.coding()),
+                                LayoutViews.of(state, pool)))
                 .toList();
     }
 
@@ -395,7 +414,8 @@ public final class ClusterViews {
                 dhchap(keys),
                 keys.tls().isPresent(),
                 flag(state.mappingBook().fencedHosts().contains(name)),
-                state.projects().hosts().get(name));
+                state.projects().hosts().get(name),
+                LayoutViews.site(Topology.siteOfHost(state, name)));
     }
 
     /** Views that need no health data, and so query no nodes. */

@@ -87,11 +87,14 @@ public final class HealthRules {
                 && !hasFailed(member);
     }
 
+    /** The nodes whose replicas are in sync and work. */
+    public List<NodeId> liveMembers(PgConfig group) {
+        return group.members().values().stream().filter(this::isLive).map(Member::node).toList();
+    }
+
     /** The members that are in sync and could take over as the primary. */
     public List<NodeId> fitMembers(PgConfig group) {
-        return group.members().values().stream()
-                .filter(this::isLive)
-                .map(Member::node)
+        return liveMembers(group).stream()
                 .filter(id -> {
                     NodeRecord node = state.nodes().get(id);
                     return node != null && isFit(node);

@@ -78,6 +78,8 @@ public final class ProjectStatus {
                 List.of(),
                 null,
                 node.build(),
-                null);
+                null,
+                node.witness(),
+                node.site());
     }
 }

@@ -12,6 +12,7 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.VolumeMoves;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,7 +105,7 @@ public final class OwnerBalancer {
         if (!state.settings().rebalances() || state.settings().explicitAlua()) {
             return;
         }
-        Collection<NodeRecord> nodes = state.nodes().values();
+        Collection<NodeRecord> nodes = state.servers();
         measure(state, peers.get(nodes, OwnerCounts.class));
         Map<NodeId, HostPaths> paths = peers.get(nodes, HostPaths.class);
         for (var move : OwnerPlan.moves(volumes(state, paths), MOVES_MAX).entrySet()) {
@@ -205,10 +207,23 @@ public final class OwnerBalancer {
                         1 + Math.max(0, rates.getOrDefault(volume.id(), 0.0)) / COMMANDS_PER_UNIT;
                 volumes.add(
                         new OwnerPlan.Volume(
-                                volume.id(), owner, load, mayMove ? candidates : Set.of()));
+                                volume.id(),
+                                owner,
+                                load,
+                                mayMove
+                                        ? inSite(state, candidates, Topology.homeOf(state, volume))
+                                        : Set.of()));
             }
         }
         return volumes;
+    }
+
+    private static Set<NodeId> inSite(ControlState state, Set<NodeId> nodes, String site) {
+        return site.isEmpty()
+                ? nodes
+                : nodes.stream()
+                        .filter(node -> state.siteOf(node).equals(site))
+                        .collect(Collectors.toSet());
     }
 
     private boolean hasStayed(VolumeRecord volume) {

@@ -22,6 +22,7 @@ import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -137,7 +138,7 @@ public final class VolumeOperations {
                 chunkBytes,
                 logicalBlockBytes,
                 control.env().random().nextInt(pool.striping().initial()),
-                owner(state),
+                owner(state, pool.id()),
                 lun.fixed(),
                 lun.isAutomatic(),
                 Boolean.TRUE.equals(request.encrypted())
@@ -202,15 +203,20 @@ public final class VolumeOperations {
         return bytes;
     }
 
-    /** Picks the node with the fewest volumes, preferring healthy nodes. */
-    public ProcessId owner(ControlState state) {
+    /**
+     * Picks the node with the fewest volumes, preferring healthy nodes, and then those beside the
+     * pool's primaries.
+     */
+    public ProcessId owner(ControlState state, int pool) {
+        String home = Topology.homeOf(state.pools().get(pool));
         HealthRules health = new HealthRules(state, cluster.answers(state));
         Comparator<NodeRecord> byLoad =
                 Comparator.comparing((NodeRecord n) -> !health.isFit(n))
+                        .thenComparing(n -> !n.isIn(home))
                         .thenComparing(n -> volumesOf(state, n.id()))
                         .thenComparing(NodeRecord::id);
         return state.nodes().values().stream()
-                .filter(n -> n.adminState() == NodeRecord.AdminState.ACTIVE)
+                .filter(NodeRecord::takesVolumes)
                 .min(byLoad)
                 .orElseThrow(() ->
                         ControlException.unavailable(

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class CapacityViewsTest {
     private static LocalCapacity node(int id, long capacity, long used) {
         return new LocalCapacity(
-                id, capacity, used, capacity - used, new TreeMap<>(), null, 0, 0, null, null);
+                id, capacity, used, capacity - used, new TreeMap<>(), null, 0, 0, null, null, null);
     }
 
     /** Protects who plans by it: reserves are no space for hosts. */
@@ -24,7 +24,8 @@ class CapacityViewsTest {
         for (int id = 1; id <= 3; id++) {
             answers.put(
                     new NodeId(id),
-                    new LocalCapacity(id, 1_000, 700, 0, new TreeMap<>(), null, 0, 0, null, null));
+                    new LocalCapacity(
+                            id, 1_000, 700, 0, new TreeMap<>(), null, 0, 0, null, null, null));
         }
         var capacity = new CapacityViews(Fixtures.founded().state(), answers).all(null);
         assertThat(capacity.leftBytes()).isZero();
@@ -42,7 +43,17 @@ class CapacityViewsTest {
             var devices = new TreeMap<>(Map.of(used, free, "added", 900L));
             var answer =
                     new LocalCapacity(
-                            1, 2_000, 900, 900 + free, new TreeMap<>(), null, 0, 0, devices, null);
+                            1,
+                            2_000,
+                            900,
+                            900 + free,
+                            new TreeMap<>(),
+                            null,
+                            0,
+                            0,
+                            devices,
+                            null,
+                            null);
             var capacity = new CapacityViews(state, Map.of(node, answer)).all(null);
             assertThat(capacity.pools().getFirst().leftBytes()).isEqualTo(free);
         }

@@ -13,7 +13,8 @@ final class PoolOperationsTest {
     void newReplicasMustFitIntoTheFreeSpace() {
         var pool = new Schemas.PoolCapacity("p", 2, 8L << 30, 0, 0, 3L << 30, null, null);
         var capacity =
-                new Schemas.Capacity(0, 0, 0, 0, List.of(pool), List.of(), null, List.of(), null);
+                new Schemas.Capacity(
+                        0, 0, 0, 0, List.of(pool), List.of(), null, List.of(), null, null);
         assertThatCode(() -> PoolOperations.checkSpace(capacity, "p", 3))
                 .doesNotThrowAnyException();
         assertThatThrownBy(() -> PoolOperations.checkSpace(capacity, "p", 4))

@@ -62,6 +62,14 @@ final class ClusterRoutes {
                 (r, p) ->
                         ops.devices.setState(
                                 p.get("node"), p.get("device"), r.body(Schemas.DeviceState.class)));
+        routes.add(
+                "PUT",
+                node + "/devices/{device}/settings",
+                (r, p) ->
+                        ops.devices.set(
+                                p.get("node"),
+                                p.get("device"),
+                                r.body(Schemas.DeviceSettings.class)));
         routes.raw(
                 "POST",
                 node + "/devices/{device}/replace",

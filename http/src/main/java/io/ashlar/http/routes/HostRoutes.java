@@ -21,6 +21,10 @@ final class HostRoutes {
                 "DELETE",
                 host + "/nqns/{nqn}",
                 (r, p) -> ops.hosts.removeNqn(p.get("host"), p.get("nqn")));
+        routes.add(
+                "PUT",
+                host + "/settings",
+                (r, p) -> ops.hosts.set(p.get("host"), r.body(Schemas.HostSettings.class)));
         routes.add("PUT", host + "/fence", (r, p) -> ops.hosts.fence(p.get("host"), true));
         routes.add("DELETE", host + "/fence", (r, p) -> ops.hosts.fence(p.get("host"), false));
 

@@ -162,6 +162,22 @@ class HealthCodesTest extends ApiFixture {
                 yield new Problem("cluster", () -> metadata.replaceState(founded));
             }
             case GROUPS_UNAVAILABLE, GROUPS_DEGRADED -> stop(2, "pool/default");
+            case LAST_REPLICA, SITE_REDUNDANCY_LOST -> {
+                addWitnessAndSites();
+                change("POST", "/v1/pools", "{'name': 'both', 'placementGroups': 4}");
+                change("DELETE", "/v1/pools/default", "");
+                yield stop(2, "pool/both");
+            }
+            case LAYOUT_UNSAFE -> {
+                addWitnessAndSites();
+                yield new Problem(
+                        "pool/default",
+                        () ->
+                                change(
+                                        "PUT",
+                                        "/v1/pools/default/settings",
+                                        "{'sites': ['east'], 'replicas': 2}"));
+            }
             case FRAGMENTS_DEGRADED -> {
                 encode();
                 yield stop(2, "pool/default");
@@ -613,6 +629,14 @@ class HealthCodesTest extends ApiFixture {
                     change("POST", "/v1/recovery/release", "{'volumes': ['db']}");
                     change("POST", "/v1/recovery/finish", "");
                 });
+    }
+
+    private void addWitnessAndSites() {
+        metadata.apply(Fixtures.witness(4));
+        for (int node = 1; node <= 3; node++) {
+            metadata.apply(
+                    new ClusterCommand.SetNodeSite(new NodeId(node), node == 2 ? "west" : "east"));
+        }
     }
 
     private void encode() {

@@ -168,7 +168,7 @@ abstract class SecureApiFixture {
     }
 
     HttpResponse<String> join(String token, int node, KeyPair keys) throws Exception {
-        var body = new Schemas.Join(node, "127.0.0.1", Pem.of(keys.getPublic()), null);
+        var body = new Schemas.Join(node, "127.0.0.1", Pem.of(keys.getPublic()), null, null);
         return send(token, "POST", "/v1/join", body);
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.iscsi.scsi;
 
+import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.WallClock;
 import io.ashlar.common.crypt.Nonces;
@@ -22,6 +23,7 @@ import io.ashlar.iscsi.scsi.task.UnitAttention;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
+import io.ashlar.volume.PathState;
 import io.ashlar.volume.Reset;
 import io.ashlar.volume.VolumeInfo;
 import io.ashlar.volume.VolumeService;
@@ -346,5 +348,10 @@ public final class ScsiNexus implements CopyNexus {
                 units.put(entry.getKey(), new LogicalUnit(entry.getKey(), entry.getValue()));
             }
         }
+    }
+
+    @Override
+    public SortedMap<NodeId, PathState> paths(VolumeId volume) {
+        return volumes.paths(volume, host);
     }
 }

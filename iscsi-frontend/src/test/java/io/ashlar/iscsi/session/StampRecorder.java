@@ -91,8 +91,8 @@ final class StampRecorder implements VolumeService {
     }
 
     @Override
-    public SortedMap<NodeId, PathState> paths(VolumeId volume) {
-        return below.paths(volume);
+    public SortedMap<NodeId, PathState> paths(VolumeId volume, String host) {
+        return below.paths(volume, host);
     }
 
     @Override

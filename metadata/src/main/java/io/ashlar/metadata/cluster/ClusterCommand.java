@@ -8,6 +8,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.model.QosLimits;
@@ -62,6 +63,30 @@ public sealed interface ClusterCommand extends Command {
 
     /** Raises a pool's minimum towards the one that {@link SetReplicas} asked for. */
     record RaiseInSyncMin(int pool) implements ClusterCommand, Version2 {}
+
+    /** Registers a process together with its traits. */
+    record DescribeNode(Announce announce, NodeTraits traits) implements ClusterCommand, Version3 {}
+
+    /**
+     * @param site empty for the one in the node's configuration
+     */
+    record SetNodeSite(NodeId node, String site) implements ClusterCommand, Version3 {}
+
+    /**
+     * @param deviceClass empty for the one that the node reports
+     */
+    record SetDeviceClass(NodeId node, DeviceId device, Optional<DeviceClass> deviceClass)
+            implements ClusterCommand, Version3 {}
+
+    /** Creates a pool that has a layout from the start. */
+    record CreatePoolWithLayout(CreatePool create, PoolLayout layout)
+            implements ClusterCommand, Version3 {}
+
+    /** Changes a pool's layout together with its replicas, since each limits the other. */
+    record SetLayout(SetReplicas replicas, PoolLayout layout) implements ClusterCommand, Version3 {}
+
+    /** See {@link SiteBook#preferred}. */
+    record PreferSite(String site) implements ClusterCommand, Version3 {}
 
     /**
      * Binds a member to another device of its node, in a configuration at {@code epoch + 1}. With
@@ -120,9 +145,13 @@ public sealed interface ClusterCommand extends Command {
         }
 
         public NodeId node() {
+            return record().id();
+        }
+
+        public NodeRecord record() {
             return registration instanceof RegisterNode(var node)
-                    ? node.id()
-                    : ((ReturnNode) registration).node().id();
+                    ? node
+                    : ((ReturnNode) registration).node();
         }
 
         @Override

@@ -1,16 +1,18 @@
 package io.ashlar.metadata.cluster;
 
-import io.ashlar.common.Check;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.model.Limits;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
@@ -37,7 +39,8 @@ public record NodeRecord(
         SequencedMap<DeviceId, Long> deviceBytes,
         AdminState adminState,
         Settings settings,
-        int controllerRange) {
+        int controllerRange,
+        NodeTraits traits) {
     private static final long GIB = 1L << 30;
 
     public NodeRecord {
@@ -63,7 +66,8 @@ public record NodeRecord(
                 deviceBytes,
                 adminState,
                 settings,
-                0);
+                0,
+                NodeTraits.NONE);
     }
 
     public ProcessId process() {
@@ -73,6 +77,31 @@ public record NodeRecord(
     /** Label of rack or host; no two replicas of a group share one. */
     public String failureDomain() {
         return settings.failureDomain().isEmpty() ? configuredDomain : settings.failureDomain();
+    }
+
+    /** The room or building, which contains whole failure domains; empty for none. */
+    public String site() {
+        return settings.site().isEmpty() ? traits.site() : settings.site();
+    }
+
+    /** Whether it is in a site; true for the empty one, which stands for any. */
+    public boolean isIn(String wanted) {
+        return wanted.isEmpty() || wanted.equals(site());
+    }
+
+    public boolean isWitness() {
+        return traits.isWitness();
+    }
+
+    /** Whether it may become the owner of a volume. */
+    public boolean takesVolumes() {
+        return adminState == AdminState.ACTIVE && !isWitness();
+    }
+
+    /** Empty until the node has reported it, which needs format version 3. */
+    public Optional<DeviceClass> classOf(DeviceId device) {
+        return Optional.ofNullable(settings.classes().get(device))
+                .or(() -> Optional.ofNullable(traits.classes().get(device)));
     }
 
     /** Its data disks. */
@@ -103,7 +132,13 @@ public record NodeRecord(
     public NodeRecord withDrainingDevices(SortedSet<DeviceId> devices) {
         return with(
                 adminState,
-                new Settings(settings.weight, settings.failureDomain, settings.heir, devices));
+                new Settings(
+                        settings.weight,
+                        settings.failureDomain,
+                        settings.heir,
+                        devices,
+                        settings.site,
+                        settings.classes));
     }
 
     /** The same process with other devices: one has failed, or was replaced. */
@@ -117,7 +152,8 @@ public record NodeRecord(
                 others,
                 adminState,
                 settings,
-                controllerRange);
+                controllerRange,
+                traits);
     }
 
     /** The same process with one NVMe portal; none if the address is empty. */
@@ -152,7 +188,8 @@ public record NodeRecord(
                 deviceBytes,
                 adminState,
                 settings,
-                controllerRange);
+                controllerRange,
+                traits);
     }
 
     /** Whether hosts reach it by NVMe. */
@@ -175,7 +212,8 @@ public record NodeRecord(
                 deviceBytes,
                 state,
                 other,
-                controllerRange);
+                controllerRange,
+                traits);
     }
 
     public NodeRecord withControllerRange(int range) {
@@ -188,7 +226,26 @@ public record NodeRecord(
                 deviceBytes,
                 adminState,
                 settings,
-                range);
+                range,
+                traits);
+    }
+
+    public NodeRecord with(NodeTraits other) {
+        return new NodeRecord(
+                id,
+                incarnation,
+                bootId,
+                configuredDomain,
+                addresses,
+                deviceBytes,
+                adminState,
+                settings,
+                controllerRange,
+                other);
+    }
+
+    public NodeRecord with(Settings other) {
+        return with(adminState, other);
     }
 
     public NodeRecord withAdminState(AdminState state) {
@@ -202,25 +259,42 @@ public record NodeRecord(
      * @param failureDomain empty for the one in its configuration
      * @param heir while it drains: the successor that takes its replicas and its vote
      * @param drainingDevices may include devices that are absent; empty before format version 2
+     * @param site empty for the one in its configuration
+     * @param classes of those devices whose reported class does not apply
      */
     public record Settings(
             int weight,
             String failureDomain,
             Optional<NodeId> heir,
-            SortedSet<DeviceId> drainingDevices) {
+            SortedSet<DeviceId> drainingDevices,
+            String site,
+            SortedMap<DeviceId, DeviceClass> classes) {
         public static final Settings NONE = new Settings(0, "", Optional.empty());
 
         public Settings {
             drainingDevices = Collections.unmodifiableSortedSet(new TreeSet<>(drainingDevices));
+            classes = Collections.unmodifiableSortedMap(new TreeMap<>(classes));
         }
 
-        /** Without draining devices. */
+        /** Those of format version 1. */
         public Settings(int weight, String failureDomain, Optional<NodeId> heir) {
-            this(weight, failureDomain, heir, new TreeSet<>());
+            this(weight, failureDomain, heir, new TreeSet<>(), "", new TreeMap<>());
         }
 
         public Settings withHeir(Optional<NodeId> other) {
-            return new Settings(weight, failureDomain, other, drainingDevices);
+            return new Settings(weight, failureDomain, other, drainingDevices, site, classes);
+        }
+
+        public Settings withWeightAndDomain(int otherWeight, String domain) {
+            return new Settings(otherWeight, domain, heir, drainingDevices, site, classes);
+        }
+
+        public Settings withSite(String other) {
+            return new Settings(weight, failureDomain, heir, drainingDevices, other, classes);
+        }
+
+        public Settings withClasses(SortedMap<DeviceId, DeviceClass> others) {
+            return new Settings(weight, failureDomain, heir, drainingDevices, site, others);
         }
     }
 
@@ -237,7 +311,7 @@ public record NodeRecord(
     /**
      * Where a node listens, each as {@code host:port}, IPv6 hosts in brackets.
      *
-     * @param iscsiPortals for hosts with iSCSI; at least one
+     * @param iscsiPortals for hosts with iSCSI; empty only for a witness
      * @param data for replication and forwarding between nodes
      * @param liveness for leases and heartbeats between nodes
      * @param raft for the consensus engine
@@ -255,10 +329,10 @@ public record NodeRecord(
             List<String> nvmePortals,
             List<String> nvmeRdmaPortals) {
         public Addresses {
-            iscsiPortals = List.copyOf(iscsiPortals);
+            // The fixed encodings have an empty text for no portal.
+            iscsiPortals = iscsiPortals.equals(List.of("")) ? List.of() : List.copyOf(iscsiPortals);
             nvmePortals = List.copyOf(nvmePortals);
             nvmeRdmaPortals = List.copyOf(nvmeRdmaPortals);
-            Check.argument(!iscsiPortals.isEmpty(), "a node needs an iSCSI portal");
         }
 
         /** For a node with one iSCSI portal, and none for NVMe. */
@@ -266,9 +340,9 @@ public record NodeRecord(
             this(List.of(iscsi), data, liveness, raft, api, List.of(), List.of());
         }
 
-        /** The first iSCSI portal. */
+        /** The first iSCSI portal; empty if there is none. */
         public String iscsi() {
-            return iscsiPortals.getFirst();
+            return iscsiPortals.isEmpty() ? "" : iscsiPortals.getFirst();
         }
 
         /** The first NVMe portal; empty if there is none. */

@@ -21,7 +21,8 @@ public record Pool(
         int inSyncMin,
         int inSyncMinWanted,
         Compression compression,
-        PoolCoding coding) {
+        PoolCoding coding,
+        PoolLayout layout) {
     /** A new pool. */
     public Pool(
             int id,
@@ -38,7 +39,8 @@ public record Pool(
                 inSyncMin,
                 inSyncMin,
                 compression,
-                PoolCoding.NONE);
+                PoolCoding.NONE,
+                PoolLayout.ANY);
     }
 
     public int pgCount() {
@@ -46,20 +48,50 @@ public record Pool(
     }
 
     public Pool with(Compression changed) {
-        return new Pool(id, name, striping, replicas, inSyncMin, inSyncMinWanted, changed, coding);
+        return new Pool(
+                id, name, striping, replicas, inSyncMin, inSyncMinWanted, changed, coding, layout);
     }
 
     public Pool with(Striping changed) {
         return new Pool(
-                id, name, changed, replicas, inSyncMin, inSyncMinWanted, compression, coding);
+                id,
+                name,
+                changed,
+                replicas,
+                inSyncMin,
+                inSyncMinWanted,
+                compression,
+                coding,
+                layout);
     }
 
     public Pool withReplicas(int count, int min, int minWanted) {
-        return new Pool(id, name, striping, count, min, minWanted, compression, coding);
+        return new Pool(id, name, striping, count, min, minWanted, compression, coding, layout);
     }
 
     public Pool with(PoolCoding changed) {
         return new Pool(
-                id, name, striping, replicas, inSyncMin, inSyncMinWanted, compression, changed);
+                id,
+                name,
+                striping,
+                replicas,
+                inSyncMin,
+                inSyncMinWanted,
+                compression,
+                changed,
+                layout);
+    }
+
+    public Pool with(PoolLayout changed) {
+        return new Pool(
+                id,
+                name,
+                striping,
+                replicas,
+                inSyncMin,
+                inSyncMinWanted,
+                compression,
+                coding,
+                changed);
     }
 }

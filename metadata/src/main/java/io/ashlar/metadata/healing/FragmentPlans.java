@@ -11,24 +11,32 @@ import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when a pool's fragments get another layout. Repairs go first, and balance follows. */
 final class FragmentPlans {
     private final ControlState state;
-    private final FragmentLayout wanted;
+    private final Set<NodeId> leaving;
 
     FragmentPlans(Situation situation) {
         state = situation.state();
-        wanted =
-                FragmentLayout.of(
-                        state.nodes().values(), node -> situation.leaving().contains(node.id()));
+        leaving = situation.leaving();
+    }
+
+    private FragmentLayout wanted(Pool pool) {
+        return FragmentLayout.of(
+                pool.layout().forFragments(state.servers()), node -> leaving.contains(node.id()));
     }
 
     /** The command that is due for a pool. */
     Optional<Command> next(Pool pool) {
         PoolCoding coding = pool.coding();
-        boolean isOutdated = coding.isActive() && !coding.layout().equals(wanted);
+        if (!coding.isActive()) {
+            return Optional.empty();
+        }
+        FragmentLayout wanted = wanted(pool);
+        boolean isOutdated = !coding.layout().equals(wanted);
         boolean startsBalance =
                 !isOutdated && needsBalance(coding) && coding.left().isEmpty() && mayBalance();
         return isOutdated || startsBalance
@@ -77,9 +85,9 @@ final class FragmentPlans {
             ErasureCode code = pool.coding().code().orElse(null);
             if (code != null
                     && pool.coding().holdsOn(node)
-                    && wanted.openDomains() < code.width()) {
+                    && wanted(pool).openDomains() < code.width()) {
                 return "code %s of pool %s needs %s failure domains, and %s remain; add a node"
-                        .formatted(code, pool.name(), code.width(), wanted.openDomains());
+                        .formatted(code, pool.name(), code.width(), wanted(pool).openDomains());
             }
         }
         return null;

@@ -19,11 +19,14 @@ import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.PoolPlans;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -188,13 +191,22 @@ public final class PlacementController {
             return record != null && record.adminState() == AdminState.DRAINING;
         }
 
-        /** Whether a replica moves although no node is leaving, and no replica is surplus. */
+        /**
+         * Whether a replica moves although no node is leaving, and no replica is surplus or outside
+         * the layout.
+         */
         private boolean isForEvenness(PgConfig group, SortedSet<NodeId> wanted) {
             TreeSet<NodeId> given = new TreeSet<>(group.targets());
             given.removeAll(wanted);
             return !given.isEmpty()
                     && wanted.size() >= group.targets().size()
+                    && meetsLayout(group.id(), group.targets())
                     && given.stream().noneMatch(situation.leaving()::contains);
+        }
+
+        private boolean meetsLayout(PgId pg, Set<NodeId> targets) {
+            Pool pool = state.pools().get(pg.pool());
+            return pool == null || pool.layout().isMetBy(targets, pool.replicas(), state.nodes());
         }
 
         /** The present targets, and as many of the planned ones as are missing. */
@@ -204,6 +216,9 @@ public final class PlacementController {
                 if (targets.size() < planned.size()
                         && targets.stream().map(this::domain).noneMatch(domain(node)::equals)) {
                     targets.add(node);
+                    if (!meetsLayout(group.id(), targets)) {
+                        targets.remove(node);
+                    }
                 }
             }
             return new Placement(group.preferred(), targets);
@@ -267,7 +282,7 @@ public final class PlacementController {
                     || moves.size() >= VOLUMES_MAX) {
                 continue;
             }
-            NodeId heir = heir(state, situation.silent(), links, owned);
+            NodeId heir = heir(state, volume, situation.silent(), links, owned);
             if (heir != null) {
                 moves.put(volume.id(), heir);
                 owned.merge(heir, 1, Integer::sum);
@@ -277,17 +292,21 @@ public final class PlacementController {
     }
 
     private static @Nullable NodeId heir(
-            ControlState state, SortedSet<NodeId> silent, Links links, Map<NodeId, Integer> owned) {
-        NodeId best = null;
-        for (NodeRecord node : state.nodes().values()) {
-            if (node.adminState() == AdminState.ACTIVE
-                    && !silent.contains(node.id())
-                    && !links.yields(node.id())
-                    && (best == null
-                            || owned.getOrDefault(node.id(), 0) < owned.getOrDefault(best, 0))) {
-                best = node.id();
-            }
-        }
-        return best;
+            ControlState state,
+            VolumeRecord volume,
+            SortedSet<NodeId> silent,
+            Links links,
+            Map<NodeId, Integer> owned) {
+        String home = Topology.homeOf(state, volume);
+        return state.servers().stream()
+                .filter(node ->
+                        node.takesVolumes()
+                                && !silent.contains(node.id())
+                                && !links.yields(node.id()))
+                .min(
+                        Comparator.comparing((NodeRecord node) -> !node.isIn(home))
+                                .thenComparing(node -> owned.getOrDefault(node.id(), 0)))
+                .map(NodeRecord::id)
+                .orElse(null);
     }
 }

@@ -11,6 +11,7 @@ import io.ashlar.metadata.engine.EngineStatus;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Sides;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -51,7 +52,7 @@ public final class VoterLoop {
     private final Supplier<Links> links;
     private final Downtime silence = new Downtime();
     private final IsolatedLeader isolated;
-    private final IsolatedLeader cutOff;
+    private final IsolatedLeader worse;
     private int ticks;
     private boolean wasLeader;
     private boolean ended;
@@ -82,7 +83,7 @@ public final class VoterLoop {
         this.isIsolated = isIsolated;
         this.links = links;
         this.isolated = new IsolatedLeader(self);
-        this.cutOff = new IsolatedLeader(self);
+        this.worse = new IsolatedLeader(self);
     }
 
     /** Starts the loop; call once, from any thread. Running the result stops it. */
@@ -101,20 +102,27 @@ public final class VoterLoop {
             silence.restart();
         }
         wasLeader = isLeader;
-        transferIfIsolated(isLeader);
-        transferIfCutOff(isLeader);
+        var choice =
+                new LeaderChoice(
+                        isLeader ? Sides.of(server.client().state()) : Sides.NONE, links.get());
+        transferIfIsolated(isLeader, choice);
+        transferIfWorse(isLeader, choice);
         if (++ticks % TICKS_PER_CHECK == 0 && isLeader) {
             checkVoters();
         }
         shard.schedule(TICK.toNanos(), this::tick);
     }
 
-    private void transferIfIsolated(boolean isLeader) {
+    private void transferIfIsolated(boolean isLeader, LeaderChoice choice) {
         if (isChangePending) {
             return;
         }
         boolean isDeaf = isIsolated.getAsBoolean();
-        isolated.check(server.client().voters(), isLeader, isDeaf, clock.nanos())
+        isolated.check(
+                        choice.forIsolated(server.client().voters()),
+                        isLeader,
+                        isDeaf,
+                        clock.nanos())
                 .ifPresent(to -> {
                     LOG.warn(
                             "{} is the Raft leader but receives from no majority of the voters, and transfers leadership to {}; check the network towards this node",
@@ -124,28 +132,30 @@ public final class VoterLoop {
                 });
     }
 
-    /**
-     * A node that cannot reach the leader can change nothing, so prefer a leader that reaches more
-     * nodes. A slow leader delays every change, so among those prefer one that is not slow.
-     */
-    private void transferIfCutOff(boolean isLeader) {
+    private void transferIfWorse(boolean isLeader, LeaderChoice choice) {
         if (isChangePending) {
             return;
         }
-        Links known = links.get();
-        int own = handicap(known, self);
-        List<NodeId> better =
-                server.client().voters().stream()
-                        .filter(voter -> handicap(known, voter) < own)
-                        .toList();
-        List<NodeId> successors = better.stream().filter(this::canLead).toList();
-        cutOff.check(successors, isLeader, !better.isEmpty(), clock.nanos())
+        List<NodeId> successors =
+                isLeader
+                        ? choice.betterThan(self, server.client().voters()).stream()
+                                .filter(this::canLead)
+                                .toList()
+                        : List.of();
+        worse.check(successors, isLeader, !successors.isEmpty(), clock.nanos())
                 .ifPresent(to -> {
-                    LOG.warn(
-                            "{} is the Raft leader, but is {}; it transfers leadership to {}",
-                            self,
-                            known.describe(self),
-                            to);
+                    if (choice.links().isSlow(self) || !choice.links().missing(self).isEmpty()) {
+                        LOG.warn(
+                                "{} is the Raft leader, but is {}; it transfers leadership to {}",
+                                self,
+                                choice.links().describe(self),
+                                to);
+                    } else {
+                        LOG.info(
+                                "{} transfers the Raft leadership to {}, which the layout prefers",
+                                self,
+                                to);
+                    }
                     await("the hand-over to " + to, server.transferLeadership(to));
                 });
     }
@@ -158,10 +168,6 @@ public final class VoterLoop {
         return node != null
                 && hasRespondedWithin.test(node.process(), SUCCESSOR_SILENCE_MAX)
                 && server.client().isFollowing(voter);
-    }
-
-    private static int handicap(Links links, NodeId node) {
-        return 2 * links.missing(node).size() + (links.isSlow(node) ? 1 : 0);
     }
 
     private void checkVoters() {

@@ -7,20 +7,23 @@ import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.state.ControlState;
-import java.util.ArrayList;
+import io.ashlar.metadata.state.Topology;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the voters of the control plane: as many nodes as the administrator has set, or else at
- * least {@link #WANTED} if that many exist; in different failure domains if possible; and none that
- * is away, rebuilt or draining. Pure; the engine applies each change by compare-and-set, so safety
- * does not depend on this class.
+ * least {@link #WANTED} if that many exist; in different sites and failure domains if possible; and
+ * none that is away, rebuilt or draining. Pure; the engine applies each change by compare-and-set,
+ * so safety does not depend on this class.
  *
  * <p>A step adds, removes or replaces one voter, and never leaves a configuration whose majority is
  * not running: Ratis could neither commit nor undo it.
@@ -28,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class Votes {
     /** A cluster that was founded with more keeps as many. */
     public static final int WANTED = 3;
+
+    /** With two voters in each site, the loss of any two nodes leaves a majority too. */
+    private static final int WANTED_IN_TWO_SITES = 5;
 
     private Votes() {}
 
@@ -87,7 +93,7 @@ public final class Votes {
         if (voters.size() < wanted && (voters.size() % 2 == 0 || candidates.size() >= 2)) {
             return new Step.Change(with(voters, best(state, voters, candidates)));
         }
-        return spread(state, voters, candidates, leader);
+        return spread(state, voters, candidates, leader, absent.silent());
     }
 
     /**
@@ -133,7 +139,39 @@ public final class Votes {
     private static int wanted(ControlState state, List<Voter> voters) {
         int set = state.administration().voters();
         int odd = voters.size() % 2 == 0 ? voters.size() + 1 : voters.size();
-        return set == Administration.VOTERS_AUTO ? Math.max(WANTED, odd) : set;
+        int least = hasTwoServersPerSite(state) ? WANTED_IN_TWO_SITES : WANTED;
+        return set == Administration.VOTERS_AUTO ? Math.max(least, odd) : set;
+    }
+
+    private static boolean hasTwoServersPerSite(ControlState state) {
+        List<String> sites = Topology.spannedSites(state);
+        return !sites.isEmpty()
+                && sites.stream()
+                        .allMatch(site ->
+                                state.servers().stream().filter(node -> node.isIn(site)).count()
+                                        >= 2);
+    }
+
+    /**
+     * The sum of the squared numbers of voters per site. It is lowest if they are spread evenly,
+     * and 0 without sites.
+     */
+    private static int crowding(ControlState state, List<Voter> voters) {
+        if (Topology.sites(state).isEmpty()) {
+            return 0;
+        }
+        Map<String, Integer> counts = new TreeMap<>();
+        for (Voter voter : voters) {
+            String site = state.siteOf(voter.node());
+            // A witness without a site counts as one of its own.
+            counts.merge(
+                    site.isEmpty() && state.isWitness(voter.node())
+                            ? voter.node().toString()
+                            : site,
+                    1,
+                    Integer::sum);
+        }
+        return counts.values().stream().mapToInt(count -> count * count).sum();
     }
 
     /** All voters, in the order in which they are removed when there are too many. */
@@ -148,6 +186,7 @@ public final class Votes {
                 .sorted(
                         Comparator.comparing((NodeId node) -> !leaving.contains(node))
                                 .thenComparing(node -> !silent.contains(node))
+                                .thenComparing(node -> crowding(state, others(voters, node)))
                                 .thenComparing(leader::equals)
                                 .thenComparing(node -> -domains(state, others(voters, node)).size())
                                 .thenComparing(Comparator.reverseOrder()))
@@ -196,24 +235,34 @@ public final class Votes {
                 .toList();
     }
 
-    /** Two voters in one failure domain are one too many while another domain has none. */
+    /**
+     * Moves a vote if that spreads the voters better over the sites, or else over the failure
+     * domains.
+     */
     private static Step spread(
-            ControlState state, List<Voter> voters, List<NodeRecord> candidates, NodeId leader) {
-        TreeSet<String> domains = new TreeSet<>();
-        List<Voter> leaderFirst = new ArrayList<>(voters);
-        leaderFirst.sort(
-                (a, b) -> Boolean.compare(b.node().equals(leader), a.node().equals(leader)));
-        for (Voter voter : leaderFirst) {
-            String domain = domain(state, voter.node());
-            List<Voter> others = others(voters, voter.node());
-            NodeRecord successor = best(state, others, candidates);
-            if (domain != null
-                    && !domains.add(domain)
-                    && !domains(state, voters).contains(successor.failureDomain())) {
-                return new Step.Change(with(others, successor));
+            ControlState state,
+            List<Voter> voters,
+            List<NodeRecord> candidates,
+            NodeId leader,
+            Set<NodeId> silent) {
+        Comparator<List<Voter>> order = order(state);
+        List<Voter> best = voters;
+        for (Voter voter : voters) {
+            if (!voter.node().equals(leader) && state.nodes().containsKey(voter.node())) {
+                List<Voter> others = others(voters, voter.node());
+                List<Voter> changed = with(others, best(state, others, candidates));
+                if (order.compare(changed, best) < 0 && hasMajority(changed, silent)) {
+                    best = changed;
+                }
             }
         }
-        return new Step.Keep();
+        return best.equals(voters) ? new Step.Keep() : new Step.Change(best);
+    }
+
+    /** The better spread voters first. */
+    private static Comparator<List<Voter>> order(ControlState state) {
+        return Comparator.comparingInt((List<Voter> voters) -> crowding(state, voters))
+                .thenComparingInt(voters -> -domains(state, voters).size());
     }
 
     /** Removes the first candidate without which a majority still runs. */
@@ -249,14 +298,11 @@ public final class Votes {
         return voters.stream().filter(voter -> !voter.node().equals(node)).toList();
     }
 
-    /** The first of these non-voters in a failure domain without a voter, or else the first. */
+    /** The first of these non-voters with which the voters are spread best. */
     private static NodeRecord best(
             ControlState state, List<Voter> others, List<NodeRecord> candidates) {
-        TreeSet<String> taken = domains(state, others);
-        return candidates.stream()
-                .filter(successor -> !taken.contains(successor.failureDomain()))
-                .findFirst()
-                .orElse(candidates.getFirst());
+        return Collections.min(
+                candidates, Comparator.comparing(node -> with(others, node), order(state)));
     }
 
     private static TreeSet<String> domains(ControlState state, List<Voter> voters) {

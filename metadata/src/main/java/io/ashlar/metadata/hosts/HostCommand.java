@@ -112,6 +112,11 @@ public sealed interface HostCommand extends Command {
     /** Takes all access from a host, or gives it back. Its mappings are kept. */
     record FenceHost(String host, boolean isFenced) implements HostCommand, Version2 {}
 
+    /**
+     * @param site empty for none
+     */
+    record SetHostSite(String host, String site) implements HostCommand, Version3 {}
+
     /** Applies a change only if it removes no mapping, as deleting a mapped volume would. */
     record KeepMappings(Command change) implements HostCommand, Version2 {
         public KeepMappings {

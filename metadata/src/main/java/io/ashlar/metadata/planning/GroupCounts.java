@@ -1,10 +1,12 @@
 package io.ashlar.metadata.planning;
 
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -23,33 +25,47 @@ public final class GroupCounts {
     private static final int SMALL_PART = 1024;
 
     private final ControlState state;
-    private final LongSummaryStatistics disks = new LongSummaryStatistics();
+
     private final TreeMap<Integer, Double> provisioned = new TreeMap<>();
 
     public GroupCounts(ControlState state) {
         this.state = state;
-        for (NodeRecord node : state.nodes().values()) {
-            if (node.adminState() != NodeRecord.AdminState.DRAINING) {
-                node.deviceBytes().values().stream()
-                        .filter(bytes -> bytes > 0)
-                        .forEach(disks::accept);
-            }
-        }
         for (VolumeRecord volume : state.volumes().values()) {
             provisioned.merge(volume.pool(), (double) volume.bytes(), Double::sum);
         }
+    }
+
+    /** The sizes of the disks that may hold a pool's replicas. */
+    private LongSummaryStatistics disks(Pool pool) {
+        return state.servers().stream()
+                .filter(node -> node.adminState() != NodeRecord.AdminState.DRAINING)
+                .flatMap(node -> pool.layout().forReplicas(node).deviceBytes().values().stream())
+                .mapToLong(Long::longValue)
+                .filter(bytes -> bytes > 0)
+                .summaryStatistics();
+    }
+
+    /** Pools of different classes do not compete for disks. */
+    private static boolean mayShareDisks(Pool one, Pool other) {
+        Optional<DeviceClass> first = one.layout().deviceClass();
+        Optional<DeviceClass> second = other.layout().deviceClass();
+        return first.isEmpty() || second.isEmpty() || first.equals(second);
     }
 
     /** A power of two, and never fewer than the pool has. */
     public int wanted(Pool pool) {
         double bytes = provisioned.getOrDefault(pool.id(), 0.0);
         int count = pool.pgCount();
+        LongSummaryStatistics disks = disks(pool);
         if (bytes == 0 || disks.getCount() == 0) {
             return count;
         }
         double allBytes = 0;
         long otherReplicas = 0;
         for (Pool each : state.pools().values()) {
+            if (!mayShareDisks(pool, each)) {
+                continue;
+            }
             allBytes += provisioned.getOrDefault(each.id(), 0.0) * each.replicas();
             otherReplicas += each.id() == pool.id() ? 0 : (long) each.pgCount() * each.replicas();
         }

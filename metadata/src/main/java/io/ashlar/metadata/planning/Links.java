@@ -6,6 +6,7 @@ import io.ashlar.common.PgId;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Sides;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -49,20 +50,28 @@ public final class Links {
     private final List<Link> avoided;
     private final SortedSet<NodeId> slow;
     private final Set<DeviceId> slowDevices;
+    private final Sides sides;
 
     /**
      * @param lost broken directions
      * @param recovered directions that work again, but not yet for long enough to be trusted
      */
     public Links(Collection<Link> lost, Collection<Link> recovered) {
-        this(lost, recovered, List.of(), Set.of());
+        this(lost, recovered, Sides.NONE);
+    }
+
+    /** Likewise, where a witness's links move no roles, and the losing side yields first. */
+    public Links(Collection<Link> lost, Collection<Link> recovered, Sides sides) {
+        this(lost, recovered, List.of(), Set.of(), sides);
     }
 
     private Links(
             Collection<Link> lost,
             Collection<Link> avoided,
             Collection<NodeId> slow,
-            Set<DeviceId> slowDevices) {
+            Set<DeviceId> slowDevices,
+            Sides sides) {
+        this.sides = sides;
         this.slowDevices = Set.copyOf(slowDevices);
         this.avoided = List.copyOf(avoided);
         this.slow = new TreeSet<>(slow);
@@ -76,10 +85,17 @@ public final class Links {
     /** Returns a copy in which slow nodes yield, and slow links are avoided like broken ones. */
     public Links withSlow(Collection<NodeId> nodes, Collection<Link> links, Set<DeviceId> devices) {
         return new Links(
-                lost, Stream.concat(avoided.stream(), links.stream()).toList(), nodes, devices);
+                lost,
+                Stream.concat(avoided.stream(), links.stream()).toList(),
+                nodes,
+                devices,
+                sides);
     }
 
     private void note(Link link) {
+        if (sides.witnesses().contains(link.from) || sides.witnesses().contains(link.to)) {
+            return;
+        }
         missing.computeIfAbsent(link.from, _ -> new TreeSet<>()).add(link.to);
         missing.computeIfAbsent(link.to, _ -> new TreeSet<>()).add(link.from);
     }
@@ -91,6 +107,11 @@ public final class Links {
     private void decide() {
         TreeMap<NodeId, TreeSet<NodeId>> left = new TreeMap<>();
         missing.forEach((node, others) -> left.put(node, new TreeSet<>(others)));
+        for (NodeId loser : sides.losers()) {
+            if (!Collections.disjoint(missing(loser), sides.winners())) {
+                yieldRoles(loser, left);
+            }
+        }
         while (true) {
             NodeId worst = null;
             int most = 1;
@@ -103,12 +124,14 @@ public final class Links {
             if (worst == null) {
                 return;
             }
-            yielding.add(worst);
-            left.remove(worst);
-            for (TreeSet<NodeId> others : left.values()) {
-                others.remove(worst);
-            }
+            yieldRoles(worst, left);
         }
+    }
+
+    private void yieldRoles(NodeId node, TreeMap<NodeId, TreeSet<NodeId>> left) {
+        yielding.add(node);
+        left.remove(node);
+        left.values().forEach(others -> others.remove(node));
     }
 
     public boolean areIntact() {
@@ -188,6 +211,7 @@ public final class Links {
         return other instanceof Links links
                 && lost.equals(links.lost)
                 && missing.equals(links.missing)
+                && yielding.equals(links.yielding)
                 && slow.equals(links.slow)
                 && slowDevices.equals(links.slowDevices);
     }

@@ -3,9 +3,10 @@ package io.ashlar.metadata.planning;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
-import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.state.ControlState;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,26 +22,33 @@ public final class Obstacle {
      */
     public static @Nullable String of(
             ControlState state, NodeId node, Predicate<NodeRecord> mayTake) {
-        long domains =
-                state.nodes().values().stream()
-                        .filter(n -> !n.id().equals(node))
-                        .filter(n -> n.adminState() == AdminState.ACTIVE)
-                        .filter(n -> !n.devices().isEmpty() && mayTake.test(n))
-                        .map(NodeRecord::failureDomain)
-                        .distinct()
-                        .count();
-        for (PgConfig group : state.placementGroups().values()) {
-            Pool pool = state.pools().get(group.id().pool());
-            if (pool != null && group.targets().contains(node) && domains < pool.replicas()) {
-                return "pool "
-                        + pool.name()
-                        + " wants "
-                        + pool.replicas()
-                        + " replicas, and without "
-                        + node
-                        + " only "
-                        + domains
-                        + " failure domains are active and up; add a node in another one";
+        List<NodeRecord> others =
+                state.servers().stream()
+                        .filter(n ->
+                                !n.id().equals(node)
+                                        && n.adminState() == AdminState.ACTIVE
+                                        && mayTake.test(n))
+                        .toList();
+        for (Pool pool : state.pools().values()) {
+            if (state.groupsOf(pool.id()).stream()
+                    .noneMatch(group -> group.targets().contains(node))) {
+                continue;
+            }
+            List<PoolLayout> parts = pool.layout().parts();
+            int replicas = pool.replicas() / parts.size();
+            for (PoolLayout part : parts) {
+                int domains = part.domainsAmong(others.stream());
+                boolean isConcerned =
+                        parts.size() == 1 || part.sites().contains(state.siteOf(node));
+                if (isConcerned && domains < replicas) {
+                    return "pool %s wants %s replicas%s, and without %s only %s failure domains are active and up; add a node in another one"
+                            .formatted(
+                                    pool.name(),
+                                    replicas,
+                                    part.limitsReplicas() ? " on nodes" + part.describe() : "",
+                                    node,
+                                    domains);
+                }
             }
         }
         return null;

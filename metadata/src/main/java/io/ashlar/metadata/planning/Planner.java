@@ -8,7 +8,9 @@ import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -41,12 +43,34 @@ public final class Planner {
      * @throws IllegalArgumentException if no node can take any
      */
     public static List<Placement> place(int pgCount, int replicas, Collection<NodeRecord> nodes) {
+        return place(pgCount, replicas, PoolLayout.ANY, nodes);
+    }
+
+    /** Likewise, within a layout. */
+    public static List<Placement> place(
+            int pgCount, int replicas, PoolLayout layout, Collection<NodeRecord> nodes) {
         Check.argument(pgCount > 0 && replicas > 0, "%s groups, %s replicas", pgCount, replicas);
         List<SortedSet<NodeId>> none = Collections.nCopies(pgCount, Collections.emptySortedSet());
-        TreeMap<NodeId, NodeRecord> open = open(nodes);
-        List<SortedSet<NodeId>> targets = assign(none, replicas, open, open, Map.of());
-        Check.argument(!targets.getFirst().isEmpty(), "no active node has a data device");
-        List<NodeId> primaries = primaries(targets);
+        List<SortedSet<NodeId>> targets = none;
+        List<SortedSet<NodeId>> candidates = none;
+        for (PoolLayout part : layout.parts().reversed()) {
+            TreeMap<NodeId, NodeRecord> open = open(accepted(part, nodes).values());
+            candidates =
+                    assign(
+                            none,
+                            Math.max(1, replicas / layout.parts().size()),
+                            open,
+                            open,
+                            Map.of());
+            Check.argument(
+                    !candidates.getFirst().isEmpty(),
+                    "%s",
+                    layout.limitsReplicas()
+                            ? "there is no active node" + part.describe()
+                            : "no active node has a data device");
+            targets = unions(targets, candidates);
+        }
+        List<NodeId> primaries = primaries(candidates);
         List<Placement> placements = new ArrayList<>(pgCount);
         for (int group = 0; group < pgCount; group++) {
             placements.add(new Placement(primaries.get(group), targets.get(group)));
@@ -67,15 +91,23 @@ public final class Planner {
     public static SortedMap<PgId, Placement> retarget(
             ControlState state, Pool pool, Set<NodeId> leaving, Set<NodeId> holding, Links links) {
         List<PgConfig> groups = List.copyOf(state.groupsOf(pool.id()));
-        TreeMap<NodeId, NodeRecord> known = new TreeMap<>(state.nodes());
-        known.keySet().removeAll(leaving);
-        TreeMap<NodeId, NodeRecord> open = open(known.values());
-        open.keySet().removeAll(holding);
         List<SortedSet<NodeId>> present = groups.stream().map(PgConfig::targets).toList();
         List<SortedSet<NodeId>> wanted =
-                open.isEmpty()
-                        ? present
-                        : assign(present, pool.replicas(), known, open, heirs(state, leaving));
+                Collections.nCopies(groups.size(), Collections.emptySortedSet());
+        List<PoolLayout> parts = pool.layout().parts();
+        for (PoolLayout part : parts) {
+            wanted =
+                    unions(
+                            wanted,
+                            reassign(
+                                    state,
+                                    part,
+                                    pool.replicas() / parts.size(),
+                                    present,
+                                    leaving,
+                                    holding));
+        }
+        String home = Topology.homeOf(pool);
         List<SortedSet<NodeId>> targets = new ArrayList<>(groups.size());
         List<SortedSet<NodeId>> candidates = new ArrayList<>(groups.size());
         for (int i = 0; i < groups.size(); i++) {
@@ -83,7 +115,9 @@ public final class Planner {
             targets.add(kept);
             TreeSet<NodeId> mayLead = new TreeSet<>(kept);
             mayLead.removeAll(leaving);
-            candidates.add(links.leaders(mayLead.isEmpty() ? kept : mayLead, kept));
+            candidates.add(
+                    preferring(
+                            home, links.leaders(mayLead.isEmpty() ? kept : mayLead, kept), state));
         }
         List<NodeId> leads =
                 preferences(groups.stream().map(PgConfig::preferred).toList(), candidates);
@@ -95,6 +129,70 @@ public final class Planner {
             }
         }
         return changes;
+    }
+
+    /** The groups' targets within one part of a layout. */
+    private static List<SortedSet<NodeId>> reassign(
+            ControlState state,
+            PoolLayout part,
+            int replicas,
+            List<SortedSet<NodeId>> all,
+            Set<NodeId> leaving,
+            Set<NodeId> holding) {
+        List<SortedSet<NodeId>> present = new ArrayList<>();
+        for (SortedSet<NodeId> targets : all) {
+            TreeSet<NodeId> inSite = new TreeSet<>(targets);
+            inSite.removeIf(
+                    node -> !part.sites().isEmpty() && !part.sites().contains(state.siteOf(node)));
+            present.add(inSite);
+        }
+        TreeMap<NodeId, NodeRecord> known = accepted(part, state.nodes().values());
+        known.keySet().removeAll(leaving);
+        TreeMap<NodeId, NodeRecord> open = open(known.values());
+        open.keySet().removeAll(holding);
+        if (open.isEmpty() && !part.limitsReplicas()) {
+            return present;
+        }
+        List<SortedSet<NodeId>> found =
+                open.isEmpty()
+                        ? Collections.nCopies(present.size(), Collections.emptySortedSet())
+                        : assign(present, replicas, known, open, heirs(state, leaving));
+        List<SortedSet<NodeId>> targets = new ArrayList<>();
+        for (int i = 0; i < present.size(); i++) {
+            targets.add(keptToo(state, present.get(i), found.get(i), replicas));
+        }
+        return targets;
+    }
+
+    /** The nodes on which a layout allows replicas, each with only its devices for them. */
+    private static TreeMap<NodeId, NodeRecord> accepted(
+            PoolLayout layout, Collection<NodeRecord> nodes) {
+        TreeMap<NodeId, NodeRecord> accepted = new TreeMap<>();
+        for (NodeRecord node : nodes) {
+            if (!layout.limitsReplicas() || layout.accepts(node)) {
+                accepted.put(node.id(), layout.forReplicas(node));
+            }
+        }
+        return accepted;
+    }
+
+    private static List<SortedSet<NodeId>> unions(
+            List<SortedSet<NodeId>> some, List<SortedSet<NodeId>> others) {
+        List<SortedSet<NodeId>> unions = new ArrayList<>();
+        for (int i = 0; i < some.size(); i++) {
+            TreeSet<NodeId> union = new TreeSet<>(some.get(i));
+            union.addAll(others.get(i));
+            unions.add(union);
+        }
+        return unions;
+    }
+
+    /** Those of the nodes that are in a site, or all if none is. */
+    private static SortedSet<NodeId> preferring(
+            String site, SortedSet<NodeId> nodes, ControlState state) {
+        TreeSet<NodeId> inSite = new TreeSet<>(nodes);
+        inSite.removeIf(node -> site.isEmpty() || !state.siteOf(node).equals(site));
+        return inSite.isEmpty() ? nodes : inSite;
     }
 
     /** The successors that an administrator has named for leaving nodes. */

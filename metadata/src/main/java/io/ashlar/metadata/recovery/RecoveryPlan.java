@@ -135,11 +135,15 @@ public final class RecoveryPlan {
         for (Survey survey : surveys) {
             NodeRecord node = survey.node();
             NodeRecord known = old.nodes().get(node.id());
+            if (known == null && node.addresses().iscsiPortals().isEmpty()) {
+                continue; // a witness that the state does not know joins anew
+            }
             state =
                     state.withNode(
                             known == null
                                     ? node
                                     : node.with(known.adminState(), known.settings())
+                                            .with(known.traits())
                                             .withControllerRange(known.controllerRange()));
             if (survey.key().isEmpty()) {
                 keys.remove(node.id());
@@ -278,7 +282,7 @@ public final class RecoveryPlan {
                 || (isOutdated
                         && choice.replica().sequence() == 0
                         && !absentNodes().isEmpty()
-                        && state.nodes().size() > pool(group.pool()).replicas());
+                        && state.servers().size() > pool(group.pool()).replicas());
     }
 
     private boolean mayLieIn(VolumeRecord volume, PgId group) {

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.rules;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -67,5 +68,13 @@ public final class Refusals {
     public static Result noPool(Step step, int pool) {
         return step.rejected(
                 Reason.NOT_FOUND, "there is no pool " + pool + "; list the pools to find its id");
+    }
+
+    public static Result noSite(Step step, String site) {
+        return step.rejected(
+                Reason.NOT_FOUND,
+                "no server is in site "
+                        + Names.quoted(site)
+                        + "; 'ashlar node list' shows the sites, and 'ashlar node set --site' assigns them");
     }
 }

@@ -12,6 +12,7 @@ import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.SiteBook;
 import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.hosts.HostGroup;
 import io.ashlar.metadata.hosts.HostRecord;
@@ -72,6 +73,7 @@ import java.util.stream.Collectors;
  * @param projects with their quotas and hosts
  * @param backups repositories, policies, and the external bases of volumes
  * @param mirrors and their peers
+ * @param sites the preferred site, and those of hosts
  */
 public record ControlState(
         long index,
@@ -98,7 +100,8 @@ public record ControlState(
         MappingBook mappingBook,
         Projects projects,
         BackupBook backups,
-        MirrorBook mirrors)
+        MirrorBook mirrors,
+        SiteBook sites)
         implements VolumeLookup {
     private static final UUID NO_CLUSTER = new UUID(0, 0);
     private static final ControlState INITIAL =
@@ -127,7 +130,8 @@ public record ControlState(
                     MappingBook.EMPTY,
                     Projects.EMPTY,
                     BackupBook.EMPTY,
-                    MirrorBook.EMPTY);
+                    MirrorBook.EMPTY,
+                    SiteBook.EMPTY);
 
     public ControlState {
         volumes = VolumeTable.of(volumes);
@@ -388,7 +392,9 @@ public record ControlState(
     public ControlState withoutHost(String host) {
         TreeMap<String, String> others = new TreeMap<>(nqns);
         others.values().removeIf(host::equals);
-        return withHosts(SortedMaps.without(hosts, host)).withNqns(others);
+        return withHosts(SortedMaps.without(hosts, host))
+                .withNqns(others)
+                .withSites(sites.withHost(host, ""));
     }
 
     public ControlState withNqns(SortedMap<String, String> others) {
@@ -529,6 +535,28 @@ public record ControlState(
         return next.done();
     }
 
+    public ControlState withSites(SiteBook others) {
+        Draft next = new Draft(this);
+        next.sites = others;
+        return next.done();
+    }
+
+    /** All nodes but the witnesses, by id. */
+    public List<NodeRecord> servers() {
+        return nodes.values().stream().filter(node -> !node.isWitness()).toList();
+    }
+
+    public boolean isWitness(NodeId id) {
+        NodeRecord node = nodes.get(id);
+        return node != null && node.isWitness();
+    }
+
+    /** Empty if the node is in none, or unknown. */
+    public String siteOf(NodeId id) {
+        NodeRecord node = nodes.get(id);
+        return node == null ? "" : node.site();
+    }
+
     /** A volume as messages name it. */
     public String nameOf(VolumeId id) {
         VolumeRecord volume = volumes.get(id);
@@ -568,6 +596,7 @@ public record ControlState(
         Projects projects;
         BackupBook backups;
         MirrorBook mirrors;
+        SiteBook sites;
 
         Draft(ControlState from) {
             index = from.index;
@@ -595,6 +624,7 @@ public record ControlState(
             projects = from.projects;
             backups = from.backups;
             mirrors = from.mirrors;
+            sites = from.sites;
         }
 
         ControlState done() {
@@ -623,7 +653,8 @@ public record ControlState(
                     mappingBook,
                     projects,
                     backups,
-                    mirrors);
+                    mirrors,
+                    sites);
         }
     }
 

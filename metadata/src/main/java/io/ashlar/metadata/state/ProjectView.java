@@ -5,6 +5,7 @@ import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.access.Administration;
 import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.backups.BackupBook;
+import io.ashlar.metadata.cluster.SiteBook;
 import io.ashlar.metadata.hosts.HostGroup;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingBook;
@@ -119,7 +120,8 @@ public final class ProjectView {
                         Collections.emptySortedMap(),
                         Collections.emptySortedMap(),
                         ofOwnVolumes(state.backups().bases())),
-                MirrorBook.of(List.of(), ofOwnVolumes(state.mirrors().byVolume()).values()));
+                MirrorBook.of(List.of(), ofOwnVolumes(state.mirrors().byVolume()).values()),
+                new SiteBook(state.sites().preferred(), ofOwnHosts(state.sites().hosts())));
     }
 
     private SortedMap<String, SortedMap<Integer, Mapping>> mappings() {

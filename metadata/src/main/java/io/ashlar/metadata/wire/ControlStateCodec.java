@@ -17,6 +17,7 @@ import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.SiteBook;
 import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.hosts.HostGroup;
 import io.ashlar.metadata.hosts.HostRecord;
@@ -274,7 +275,8 @@ public final class ControlStateCodec {
                 MappingBook.EMPTY,
                 Projects.EMPTY,
                 BackupBook.EMPTY,
-                MirrorBook.EMPTY);
+                MirrorBook.EMPTY,
+                SiteBook.EMPTY);
     }
 
     private static void readReservations(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {

@@ -142,6 +142,20 @@ public final class ProtoCommandCodec {
                     message.getOpenLayerBuilder()
                             .setVolume(volume.value())
                             .setExpectedAccessEpoch(epoch);
+            case ClusterCommand.DescribeNode c ->
+                    message.setDescribeNode(ProtoLayoutCodec.toMessage(c));
+            case ClusterCommand.SetNodeSite(var node, var site) ->
+                    message.getSetNodeSiteBuilder().setNode(node.value()).setSite(site);
+            case ClusterCommand.SetDeviceClass(var node, var device, var deviceClass) ->
+                    message.setSetDeviceClass(
+                            ProtoLayoutCodec.toMessage(node, device, deviceClass));
+            case ClusterCommand.CreatePoolWithLayout(var create, var layout) ->
+                    message.setCreatePoolWithLayout(ProtoLayoutCodec.toMessage(create, layout));
+            case ClusterCommand.SetLayout(var replicas, var layout) ->
+                    message.setSetLayout(ProtoLayoutCodec.toMessage(replicas, layout));
+            case ClusterCommand.PreferSite(var site) -> message.setPreferSite(site);
+            case HostCommand.SetHostSite(var host, var site) ->
+                    message.getSetHostSiteBuilder().setHost(host).setSite(site);
             default -> throw new IllegalArgumentException("no encoding for " + command.getClass());
         }
         return message.build();
@@ -241,6 +255,19 @@ public final class ProtoCommandCodec {
                     new VolumeCommand.OpenLayer(
                             new VolumeId(message.getOpenLayer().getVolume()),
                             message.getOpenLayer().getExpectedAccessEpoch());
+            case DESCRIBE_NODE -> ProtoLayoutCodec.read(message.getDescribeNode());
+            case SET_NODE_SITE ->
+                    new ClusterCommand.SetNodeSite(
+                            new NodeId(message.getSetNodeSite().getNode()),
+                            message.getSetNodeSite().getSite());
+            case SET_DEVICE_CLASS -> ProtoLayoutCodec.read(message.getSetDeviceClass());
+            case CREATE_POOL_WITH_LAYOUT ->
+                    ProtoLayoutCodec.readCreation(message.getCreatePoolWithLayout());
+            case SET_LAYOUT -> ProtoLayoutCodec.readChange(message.getSetLayout());
+            case PREFER_SITE -> new ClusterCommand.PreferSite(message.getPreferSite());
+            case SET_HOST_SITE ->
+                    new HostCommand.SetHostSite(
+                            message.getSetHostSite().getHost(), message.getSetHostSite().getSite());
             case KIND_NOT_SET -> throw new WireFormatException("a command without a kind");
         };
     }

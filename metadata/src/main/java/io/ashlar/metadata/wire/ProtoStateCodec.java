@@ -55,6 +55,7 @@ public final class ProtoStateCodec {
         ProtoBackupCodec.write(message, state.backups());
         ProtoMirrorCodec.write(message, state.mirrors());
         message.addAllPoolCodings(ProtoCodingCodec.codings(state));
+        ProtoLayoutCodec.write(message, state);
         return message.build();
     }
 
@@ -84,6 +85,7 @@ public final class ProtoStateCodec {
         state = ProtoVolumeCodec.withExtras(state, message.getVolumeExtrasList());
         state = ProtoDeviceCodec.withDrainingDevices(state, message.getDrainingDevicesList());
         state = ProtoPortalCodec.withRdmaPortals(state, message.getRdmaPortalsList());
+        state = ProtoLayoutCodec.read(message, state);
         return ProtoCodingCodec.withCodings(state, message.getPoolCodingsList());
     }
 

@@ -2,15 +2,18 @@ package io.ashlar.metadata.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.Build;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.Addresses;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
+import io.ashlar.metadata.cluster.NodeTraits;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.metadata.cluster.Versions;
@@ -25,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
@@ -178,5 +182,37 @@ public final class Fixture {
 
     public long index() {
         return index;
+    }
+
+    /** Registers a server with one device of each of these classes. */
+    public static ClusterCommand.DescribeNode server(int id, String site, DeviceClass... classes) {
+        TreeMap<DeviceId, DeviceClass> byDevice = new TreeMap<>();
+        for (DeviceClass each : classes) {
+            byDevice.put(device(id, byDevice.size()), each);
+        }
+        return described(
+                node(id, 10L * id, "host" + id, classes.length),
+                new NodeTraits(false, site, byDevice));
+    }
+
+    public static ClusterCommand.DescribeNode witness(int id, String site) {
+        var addresses = new Addresses("", "10.0.0.1:1", "10.0.0.1:2", "10.0.0.1:3", "10.0.0.1:4");
+        return described(
+                new NodeRecord(
+                        new NodeId(id),
+                        10L * id,
+                        new UUID(id, 77),
+                        "host" + id,
+                        addresses,
+                        devices(id, 0),
+                        AdminState.ACTIVE,
+                        NodeRecord.Settings.NONE),
+                new NodeTraits(true, site, new TreeMap<>()));
+    }
+
+    private static ClusterCommand.DescribeNode described(NodeRecord node, NodeTraits traits) {
+        return new ClusterCommand.DescribeNode(
+                new ClusterCommand.Announce(new ClusterCommand.RegisterNode(node), Build.CURRENT),
+                traits);
     }
 }

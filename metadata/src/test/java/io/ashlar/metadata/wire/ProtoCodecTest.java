@@ -11,6 +11,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.ApiToken;
@@ -19,6 +20,8 @@ import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.ExternalBase;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.FragmentLayout;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.health.ClusterEvent;
 import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.hosts.HostCommand;
@@ -166,10 +169,35 @@ class ProtoCodecTest {
                     new ClusterCommand.ReportStripes(new PgId(1, 2), 3, 4),
                     new VolumeCommand.OpenLayer(new VolumeId(1), 2));
 
+    private static final PoolLayout LAYOUT =
+            new PoolLayout(
+                    List.of("b", "a"), Optional.of(DeviceClass.SSD), Optional.of(DeviceClass.HDD));
+
+    private static final List<Command.Version2> LAYOUT_SAMPLES =
+            List.of(
+                    Fixture.witness(4, "c"),
+                    Fixture.server(5, "a", DeviceClass.NVME, DeviceClass.HDD),
+                    new ClusterCommand.SetNodeSite(new NodeId(1), "a"),
+                    new ClusterCommand.SetDeviceClass(
+                            new NodeId(1), Fixture.device(1, 0), Optional.of(DeviceClass.HDD)),
+                    new ClusterCommand.SetDeviceClass(
+                            new NodeId(1), Fixture.device(1, 0), Optional.empty()),
+                    new ClusterCommand.CreatePoolWithLayout(
+                            new ClusterCommand.CreatePool(
+                                    "q",
+                                    2,
+                                    1,
+                                    List.of(new Placement(new NodeId(1), Fixture.nodes(1, 2)))),
+                            LAYOUT),
+                    new ClusterCommand.SetLayout(new ClusterCommand.SetReplicas(1, 4, 2), LAYOUT),
+                    new ClusterCommand.PreferSite("a"),
+                    new ClusterCommand.PreferSite(""),
+                    new HostCommand.SetHostSite("host", "a"));
+
     private static final List<Command.Version2> SAMPLES =
             Stream.concat(
                             Stream.concat(OWN_SAMPLES.stream(), MirrorSamples.commands()),
-                            CODING_SAMPLES.stream())
+                            Stream.concat(CODING_SAMPLES.stream(), LAYOUT_SAMPLES.stream()))
                     .toList();
 
     private static ByteBuf encoded(Command command) {

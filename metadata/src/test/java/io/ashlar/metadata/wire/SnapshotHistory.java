@@ -17,6 +17,7 @@ import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
@@ -35,7 +36,9 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.cluster.ScrubMark;
+import io.ashlar.metadata.cluster.SiteBook;
 import io.ashlar.metadata.health.ClusterEvent;
 import io.ashlar.metadata.health.EventLog;
 import io.ashlar.metadata.health.HealthCommand;
@@ -503,7 +506,22 @@ final class SnapshotHistory {
                                                 state.index() + 1)
                                         .toArray(Command[]::new))
                         .state();
-        return new Snapshot(withCoding(state), snapshot.sessions());
+        return new Snapshot(withLayouts(withCoding(state)), snapshot.sessions());
+    }
+
+    private static ControlState withLayouts(ControlState state) {
+        ClusterCommand.DescribeNode witness = Fixture.witness(67, "c");
+        ClusterCommand.DescribeNode server = Fixture.server(68, "a", DeviceClass.SSD);
+        NodeRecord node = server.announce().record().with(server.traits());
+        var classes = new TreeMap<>(Map.of(Fixture.device(68, 0), DeviceClass.HDD));
+        var layout =
+                new PoolLayout(
+                        List.of("b"), Optional.of(DeviceClass.NVME), Optional.of(DeviceClass.HDD));
+        return state.withNode(witness.announce().record().with(witness.traits()))
+                .withNode(node.with(node.settings().withSite("b").withClasses(classes)))
+                .withPool(state.pools().firstEntry().getValue().with(layout), List.of())
+                .withSites(
+                        SiteBook.EMPTY.withPreferred("b").withHost(state.hosts().firstKey(), "b"));
     }
 
     private static ControlState withCoding(ControlState state) {

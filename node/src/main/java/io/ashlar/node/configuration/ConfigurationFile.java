@@ -128,9 +128,10 @@ public final class ConfigurationFile {
                         "host-" + node.value());
 
         Section addressSection = top.section("addresses", "iscsi, data, liveness, raft and api");
+        boolean isWitness = NodeLayout.readWitness(top, addressSection);
         NodeConfiguration.Addresses addresses =
                 new NodeConfiguration.Addresses(
-                        portals(addressSection, "iscsi"),
+                        isWitness ? List.of() : portals(addressSection, "iscsi"),
                         address(addressSection, "data"),
                         address(addressSection, "liveness"),
                         address(addressSection, "raft"),
@@ -149,8 +150,11 @@ public final class ConfigurationFile {
         Path metadataDirectory =
                 top.text("metadataDirectory", "a directory that exists", path(file));
         List<Path> dataDirectories = new ArrayList<>();
-        for (JsonNode element : top.list("dataDirectories", "a list of directories that exist")) {
-            dataDirectories.add(path(file).apply(element.asString()));
+        if (!isWitness) {
+            for (JsonNode element :
+                    top.list("dataDirectories", "a list of directories that exist")) {
+                dataDirectories.add(path(file).apply(element.asString()));
+            }
         }
 
         boolean hasMarker =
@@ -183,11 +187,12 @@ public final class ConfigurationFile {
                         QueuePolicy.AUTO),
                 Security.Tls.read(top, path(file)),
                 UcxSettings.read(top),
-                EventLoopCount.read(top),
-                WarmUpLimit.read(top),
+                EventLoopCount.read(top, isWitness),
+                WarmUpLimit.read(top, isWitness),
                 top.has("nbdPort")
                         ? OptionalInt.of(top.integer("nbdPort", 1, 0xFFFF))
-                        : OptionalInt.empty());
+                        : OptionalInt.empty(),
+                NodeLayout.read(top, isWitness, dataDirectories, path(file)));
     }
 
     private static QueuePolicy queuePolicy(String text) {

@@ -7,9 +7,12 @@ final class EventLoopCount {
 
     private EventLoopCount() {}
 
-    static int read(Section top) {
+    static int read(Section top, boolean isWitness) {
         return top.integer(
-                "eventLoops", 1, MAX, defaultFor(Runtime.getRuntime().availableProcessors()));
+                "eventLoops",
+                1,
+                MAX,
+                isWitness ? 1 : defaultFor(Runtime.getRuntime().availableProcessors()));
     }
 
     /** Half of the cores, because the devices' threads need the other half. */

@@ -38,6 +38,7 @@ import java.util.UUID;
  * @param eventLoops the number of threads that run the I/O path
  * @param warmUp the longest warm-up; zero for none
  * @param nbdPort on the address of the API; empty if the node exports no snapshots
+ * @param layout its role, its site and its disks' classes
  */
 public record NodeConfiguration(
         Path file,
@@ -58,7 +59,8 @@ public record NodeConfiguration(
         Optional<UcxSettings> ucx,
         int eventLoops,
         Duration warmUp,
-        OptionalInt nbdPort) {
+        OptionalInt nbdPort,
+        NodeLayout layout) {
     /**
      * A file in the metadata directory that stands for {@code bootstrap: true} until the cluster
      * exists. It is lost with that directory, so a voter that lost its log cannot bootstrap again.
@@ -104,7 +106,7 @@ public record NodeConfiguration(
     /**
      * Where the node listens.
      *
-     * @param iscsi its portals, at least one
+     * @param iscsi its portals; empty only for a witness
      * @param nvme if it serves NVMe
      */
     public record Addresses(

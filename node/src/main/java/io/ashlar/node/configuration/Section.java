@@ -176,4 +176,9 @@ final class Section {
             }
         }
     }
+
+    /** The keys of a mapping whose keys are data. */
+    List<String> keys() {
+        return List.copyOf(node.propertyNames());
+    }
 }

@@ -12,13 +12,14 @@ final class WarmUpLimit {
 
     private WarmUpLimit() {}
 
-    static Duration read(Section top) {
-        return Duration.ofSeconds(
+    static Duration read(Section top, boolean isWitness) {
+        int seconds =
                 top.integer(
                         "warmUpSeconds",
                         0,
                         SECONDS_MAX,
-                        defaultFor(Runtime.getRuntime().maxMemory())));
+                        defaultFor(Runtime.getRuntime().maxMemory()));
+        return Duration.ofSeconds(isWitness ? 0 : seconds);
     }
 
     static int defaultFor(long heapBytes) {

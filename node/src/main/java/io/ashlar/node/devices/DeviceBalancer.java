@@ -6,10 +6,12 @@ import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.devices.BalancePlan.Disk;
 import io.ashlar.replication.latency.Slowness;
@@ -18,15 +20,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * Keeps this node's devices equally full, and empties those that are draining or stay slow. It runs
- * a {@link BalanceRound} whenever that may achieve something. It keeps no durable state: the
- * control state says where each replica is.
+ * Keeps this node's devices equally full, and empties those that are draining or stay slow. The
+ * replicas of pools with a device class are balanced among the devices of that class, and leave the
+ * others. It runs a {@link BalanceRound} whenever that may achieve something. It keeps no durable
+ * state: the control state says where each replica is.
  */
 public final class DeviceBalancer {
 
@@ -54,7 +61,11 @@ public final class DeviceBalancer {
 
     private final Map<PgId, Long> knownSizes = new HashMap<>();
     private long knownSinceNanos;
-    private Inputs futile = new Inputs(List.of(), List.of(), Map.of());
+
+    /** By the device class of the pools; empty for the pools without one. */
+    private final Map<Optional<DeviceClass>, Inputs> futile = new HashMap<>();
+
+    private final Map<Optional<DeviceClass>, List<DeviceId>> blocked = new HashMap<>();
     private volatile List<DeviceId> blockedDrains = List.of();
 
     public DeviceBalancer(
@@ -84,21 +95,41 @@ public final class DeviceBalancer {
                 || state.recovery().isOpen()) {
             return;
         }
+        Set<Optional<DeviceClass>> scopes =
+                state.pools().values().stream()
+                        .map(pool -> pool.layout().deviceClass())
+                        .collect(Collectors.toCollection(LinkedHashSet::new));
+        blocked.keySet().retainAll(scopes);
+        for (Optional<DeviceClass> scope : scopes) {
+            if (hasSameDevices(node)) {
+                balance(view.get(), node, scope);
+            }
+            blockedDrains = blocked.values().stream().flatMap(List::stream).distinct().toList();
+        }
+    }
+
+    private void balance(ControlState state, NodeRecord node, Optional<DeviceClass> scope)
+            throws InterruptedException {
+        Map<DeviceId, List<PgId>> replicas = replicas(state, scope);
+        Predicate<DeviceId> isOfOtherClass =
+                id -> scope.isPresent() && !scope.equals(node.classOf(id));
         Map<DeviceId, ChunkDevice> devices = new LinkedHashMap<>();
         groups.devices().forEach(device -> devices.put(device.id(), device));
         devices.keySet().retainAll(node.devices());
+        devices.keySet().removeIf(id -> isOfOtherClass.test(id) && !replicas.containsKey(id));
         Map<DeviceId, Space> spaces = new LinkedHashMap<>();
         devices.forEach((id, device) -> spaces.put(id, device.space()));
-        List<Disk> disks = disks(spaces, node::isDraining, groups.latencies().slowness());
+        List<Disk> disks =
+                disks(spaces, isOfOtherClass.or(node::isDraining), groups.latencies().slowness());
         BalancePlan plan = new BalancePlan(disks, mayEvenOut(state, disks));
         List<DeviceId> sources = plan.sources().stream().map(disk -> disk.id).toList();
         if (sources.isEmpty()) {
-            blockedDrains = List.of();
+            blocked.remove(scope);
             return;
         }
         List<Long> fills = disks.stream().map(disk -> (long) (disk.fill() * FILL_STEPS)).toList();
-        Inputs inputs = new Inputs(sources, fills, replicas(state));
-        if (inputs.equals(futile)) {
+        Inputs inputs = new Inputs(sources, fills, replicas);
+        if (inputs.equals(futile.get(scope))) {
             return;
         }
         if (clock.nanos() - knownSinceNanos > KNOWN_SIZES_NANOS) {
@@ -107,14 +138,12 @@ public final class DeviceBalancer {
         }
         BalanceRound round = new BalanceRound(plan, devices, groups, clock, knownSizes);
         round.run(inputs.replicas, () -> hasSameDevices(node));
-        blockedDrains =
+        blocked.put(
+                scope,
                 round.isComplete()
                         ? plan.undrained().stream().filter(node::isDraining).toList()
-                        : List.of();
-        futile =
-                round.isComplete() && !round.hasMoved()
-                        ? inputs
-                        : new Inputs(List.of(), List.of(), Map.of());
+                        : List.of());
+        futile.compute(scope, (_, _) -> round.isComplete() && !round.hasMoved() ? inputs : null);
         if (!round.isComplete() && !round.hasMoved()) {
             Thread.sleep(RETRY_DELAY);
         }
@@ -149,11 +178,15 @@ public final class DeviceBalancer {
         return group.targets().contains(self.node()) == group.isMember(self);
     }
 
-    private Map<DeviceId, List<PgId>> replicas(ControlState state) {
+    private Map<DeviceId, List<PgId>> replicas(ControlState state, Optional<DeviceClass> scope) {
         Map<DeviceId, List<PgId>> replicas = new HashMap<>();
         for (PgConfig group : state.placementGroups().values()) {
             Member member = group.members().get(self.node());
-            if (member != null && group.isMember(self)) {
+            Pool pool = state.pools().get(group.id().pool());
+            if (member != null
+                    && group.isMember(self)
+                    && pool != null
+                    && pool.layout().deviceClass().equals(scope)) {
                 replicas.computeIfAbsent(member.device(), _ -> new ArrayList<>()).add(group.id());
             }
         }
@@ -164,6 +197,8 @@ public final class DeviceBalancer {
         NodeRecord now = view.get().nodes().get(self.node());
         return now != null
                 && now.devices().equals(before.devices())
-                && now.settings().drainingDevices().equals(before.settings().drainingDevices());
+                && now.settings().drainingDevices().equals(before.settings().drainingDevices())
+                && now.devices().stream()
+                        .allMatch(id -> now.classOf(id).equals(before.classOf(id)));
     }
 }

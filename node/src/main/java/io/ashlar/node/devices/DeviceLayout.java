@@ -1,6 +1,7 @@
 package io.ashlar.node.devices;
 
 import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.Reason;
@@ -166,11 +167,20 @@ final class DeviceLayout {
 
     /** A read-only file system is how ext4 reacts to a failing disk; a wrong mode is a mistake. */
     private static Action openIfWritable(DeviceId id, Path path) {
-        Optional<String> problem = Directories.problem(path);
+        Optional<Path> index = IndexLink.missingTarget(path);
+        if (index.isPresent()) {
+            return new Action.Absent(
+                    id,
+                    "its index and journal are missing in %s; mount that disk%s, or replace the device if that disk is lost"
+                            .formatted(index.get(), RESTART));
+        }
+        Path indexDirectory = IndexLink.directory(path);
+        Optional<String> problem =
+                Directories.problem(path).or(() -> Directories.problem(indexDirectory));
         if (problem.isEmpty()) {
             return new Action.Open(id);
         }
-        if (Directories.isReadOnly(path)) {
+        if (Directories.isReadOnly(path) || Directories.isReadOnly(indexDirectory)) {
             return new Action.Absent(id, problem.get() + RESTART);
         }
         throw OperatorException.configuration(problem.get());

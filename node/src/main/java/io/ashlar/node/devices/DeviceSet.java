@@ -4,12 +4,15 @@ import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.DiskParts;
+import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Reason;
+import io.ashlar.common.data.DeviceClass;
+import io.ashlar.common.data.WireFormatException;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.node.configuration.Directories;
 import io.ashlar.node.configuration.NodeConfiguration;
@@ -20,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -201,8 +205,61 @@ public final class DeviceSet implements AutoCloseable {
     }
 
     private ChunkDevice openDevice(Path path) {
+        placeIndex(path);
         return RocksChunkDevice.open(
                 config(path), pool -> compressedPools.contains(pool), directory::format);
+    }
+
+    private Optional<Path> indexDirectory(Path path) {
+        return Optional.ofNullable(
+                configuration.layout().indexDirectories().get(configuration.diskOf(path)));
+    }
+
+    private void placeIndex(Path path) {
+        Optional<Path> wanted = indexDirectory(path);
+        if (wanted.isPresent() && directory.mayRollBack()) {
+            LOG.warn(
+                    "the index of {} moves at the first start after 'ashlar upgrade finalize'",
+                    path);
+            return;
+        }
+        if (!IndexLink.target(path).map(Path::getParent).equals(wanted)) {
+            checkIndexDirectory(path);
+        }
+        try {
+            RocksChunkDevice.placeIndex(config(path), wanted);
+        } catch (IOException | WireFormatException e) {
+            LOG.error(
+                    "the index of {} cannot be moved, and stays where it is: {}",
+                    path,
+                    e.toString());
+        }
+    }
+
+    private void checkIndexDirectory(Path path) {
+        Optional<String> obstacle =
+                indexDirectory(path).flatMap(parent -> DeviceLayout.whyNotFormat(parent, mounts));
+        if (obstacle.isPresent()) {
+            throw new DeviceException("indexDirectories: " + obstacle.get());
+        }
+    }
+
+    /** The class of each working device: the configured one, or else the detected one. */
+    public synchronized Map<DeviceId, ReportedClass> classes() {
+        Map<DeviceId, ReportedClass> classes = new HashMap<>();
+        for (Slot slot : slots) {
+            ChunkDevice device = slot.device;
+            if (slot.failure == null && device != null) {
+                DeviceClass configured =
+                        configuration.layout().deviceClasses().get(configuration.diskOf(slot.path));
+                classes.put(
+                        device.id(),
+                        new ReportedClass(
+                                configured == null ? device.detectedClass() : configured,
+                                configured != null));
+            }
+        }
+        return classes;
     }
 
     /**
@@ -320,7 +377,7 @@ public final class DeviceSet implements AutoCloseable {
         boolean isAbsent;
         synchronized (this) {
             slot = failedSlot(id);
-            isAbsent = slot.isAbsent;
+            isAbsent = slot.isAbsent && IndexLink.missingTarget(slot.path).isEmpty();
             slot.isBusy = true;
             old = slot.device;
             slot.device = null;
@@ -428,6 +485,7 @@ public final class DeviceSet implements AutoCloseable {
         if (obstacle.isPresent()) {
             throw new DeviceException(obstacle.get());
         }
+        checkIndexDirectory(path);
         checkHoldsNoSoundDevice(path, id, isAbsent);
         if (isAbsent && disk.equals(path) && !mounts.isMountPoint(path)) {
             throw new DeviceException(

@@ -7,16 +7,18 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.NodeRecord;
-import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.NodeTraits;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.planning.Planner;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.node.configuration.NodeConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -30,18 +32,13 @@ import org.slf4j.LoggerFactory;
  * runs this, but only the Raft leader acts. Idempotent. Confined to one shard.
  */
 final class ClusterBootstrap {
-    /** Places the groups of a new pool. */
-    interface Placer {
-        List<Placement> place(int pgCount, int replicas, Collection<NodeRecord> nodes);
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
     private static final long TICK_NANOS = 250_000_000L;
     static final String POOL = "default";
 
     private final MetadataClient metadata;
     private final NodeConfiguration configuration;
-    private final Placer placer;
+
     private final Shard shard;
     private final ClusterSettings settings;
     private boolean hasSettings;
@@ -49,9 +46,8 @@ final class ClusterBootstrap {
     private boolean ended;
     private String lastWarning = "";
 
-    ClusterBootstrap(
-            MetadataClient metadata, NodeConfiguration configuration, Placer placer, Shard shard) {
-        this(metadata, configuration, ClusterSettings.DEFAULT, placer, shard);
+    ClusterBootstrap(MetadataClient metadata, NodeConfiguration configuration, Shard shard) {
+        this(metadata, configuration, ClusterSettings.DEFAULT, shard);
     }
 
     /**
@@ -61,12 +57,11 @@ final class ClusterBootstrap {
             MetadataClient metadata,
             NodeConfiguration configuration,
             ClusterSettings settings,
-            Placer placer,
             Shard shard) {
         this.settings = settings;
         this.metadata = metadata;
         this.configuration = configuration;
-        this.placer = placer;
+
         this.shard = shard;
     }
 
@@ -119,7 +114,7 @@ final class ClusterBootstrap {
                 configuration.voters().stream()
                         .map(NodeConfiguration.Voter::node)
                         .collect(Collectors.toSet());
-        if (!state.nodes().keySet().containsAll(voters)) {
+        if (!state.nodes().keySet().containsAll(voters) || state.servers().isEmpty()) {
             return;
         }
         int format = state.versions().newestOfAll(state.nodes().keySet());
@@ -127,21 +122,47 @@ final class ClusterBootstrap {
             submit(new ClusterCommand.FinalizeUpgrade(format));
             return;
         }
+        if (format >= NodeTraits.FORMAT_VERSION
+                && state.nodes().values().stream().anyMatch(ClusterBootstrap::lacksTraits)) {
+            return;
+        }
+        submit(firstPool(state));
+    }
+
+    /** Its site is known once it has reported the classes of its devices. */
+    private static boolean lacksTraits(NodeRecord node) {
+        return !node.devices().isEmpty() && node.traits().classes().isEmpty();
+    }
+
+    /** In two sites, or on two servers with a witness, the pool survives the loss of either. */
+    private Command firstPool(ControlState state) {
         NodeConfiguration.FirstPool pool = configuration.pool();
-        int replicas = Math.min(pool.replicas(), state.nodes().size());
-        int inSyncMin = Math.min(pool.inSyncMin(), replicas);
+        PoolLayout layout =
+                PoolLayout.in(pool.replicas() == 1 ? List.of() : Topology.defaultSites(state));
+        int replicas =
+                layout.spansSites() && pool.replicas() > 2
+                        ? Topology.defaultReplicas(state, layout, pool.replicas())
+                        : Math.clamp(state.servers().size(), 1, pool.replicas());
+        boolean hasTwoSides = layout.spansSites() || Topology.isTwoServers(state);
+        int inSyncMin =
+                Math.min(
+                        pool.inSyncMin(),
+                        hasTwoSides ? Topology.defaultMinimum(layout, replicas) : replicas);
         LOG.info(
                 "creating pool {}: {} placement groups, {} replicas",
                 POOL,
                 pool.placementGroups(),
                 replicas);
-        submit(
+        var create =
                 new ClusterCommand.CreatePool(
                         POOL,
                         replicas,
                         inSyncMin,
                         pool.compression(),
-                        placer.place(pool.placementGroups(), replicas, state.nodes().values())));
+                        Planner.place(pool.placementGroups(), replicas, layout, state.servers()));
+        return layout.spansSites()
+                ? new ClusterCommand.CreatePoolWithLayout(create, layout)
+                : create;
     }
 
     private void submit(Command command) {

@@ -8,6 +8,7 @@ import io.ashlar.metadata.MetadataServer;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
 import io.ashlar.replication.service.ReplicationNode;
@@ -108,13 +109,19 @@ final class GracefulShutdown {
                 || successors().isEmpty();
     }
 
-    /** The nodes that can take over: reachable, active and not shutting down. */
+    /**
+     * The nodes that can take over: reachable, active and not shutting down. Those in this site
+     * come first.
+     */
     private List<NodeRecord> successors() {
         return metadata.state().nodes().values().stream()
                 .filter(node -> !node.id().equals(self.node()))
-                .filter(node -> node.adminState() == NodeRecord.AdminState.ACTIVE)
+                .filter(NodeRecord::takesVolumes)
                 .filter(node ->
                         groups.isReachable(node.process()) && !groups.isLeaving(node.process()))
+                .sorted(
+                        Comparator.comparing(
+                                node -> !node.isIn(metadata.state().siteOf(self.node()))))
                 .toList();
     }
 
@@ -177,11 +184,18 @@ final class GracefulShutdown {
         }
         List<CompletableFuture<MoveResult>> results = new ArrayList<>();
         for (VolumeId volume : volumes) {
+            ControlState state = metadata.state();
+            VolumeRecord record = state.volumes().get(volume);
+            String home = record == null ? "" : Topology.homeOf(state, record);
             NodeId successor =
                     successors.stream()
-                            .map(NodeRecord::id)
-                            .min(Comparator.comparingInt(shares::get))
-                            .orElseThrow();
+                            .min(
+                                    Comparator.comparing((NodeRecord node) -> !node.isIn(home))
+                                            .thenComparing(
+                                                    NodeRecord::id,
+                                                    Comparator.comparingInt(shares::get)))
+                            .orElseThrow()
+                            .id();
             shares.merge(successor, 1, Integer::sum);
             var result = new CompletableFuture<MoveResult>();
             moves.move(volume, successor, Runnable::run, result::complete);

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -50,6 +51,12 @@ public final class NewNodeCheck {
                     metadata
                             + " holds the state of a node; restore that node's configuration, or"
                             + " choose an empty directory");
+        }
+        for (Path index : configuration.layout().indexDirectories().values()) {
+            Optional<String> problem = Directories.problem(index);
+            if (problem.isPresent()) {
+                throw OperatorException.configuration("indexDirectories: " + problem.get());
+            }
         }
         List<String> warnings = new ArrayList<>();
         Map<Object, Path> fileSystems = new HashMap<>();

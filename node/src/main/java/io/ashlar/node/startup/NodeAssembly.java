@@ -57,7 +57,6 @@ import io.ashlar.metadata.healing.ControlLoop;
 import io.ashlar.metadata.healing.HealingRules;
 import io.ashlar.metadata.healing.VoterLoop;
 import io.ashlar.metadata.planning.Links;
-import io.ashlar.metadata.planning.Planner;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.UcxSettings;
@@ -336,6 +335,8 @@ public final class NodeAssembly implements AutoCloseable {
                         configuration.cluster(),
                         record,
                         rdmaPortals,
+                        configuration.layout(),
+                        devices::classes,
                         controlShard,
                         fatal);
         opened("registration", registration.start()::run);
@@ -369,9 +370,7 @@ public final class NodeAssembly implements AutoCloseable {
         if (configuration.bootstrap()) {
             opened(
                     "founding",
-                    new ClusterBootstrap(metadata, configuration, Planner::place, controlShard)
-                                    .start()
-                            ::run);
+                    new ClusterBootstrap(metadata, configuration, controlShard).start()::run);
         }
 
         run(new SnapshotScheduler(metadata, volumes.snapshots(), env::millis).task());
@@ -442,6 +441,14 @@ public final class NodeAssembly implements AutoCloseable {
                 "graceful shutdown",
                 new GracefulShutdown(self, metadata, server, groups, volumes.moves(), clock::nanos)
                         ::run);
+        logUp(self, rdmaPortals);
+    }
+
+    private void logUp(ProcessId self, List<String> rdmaPortals) {
+        if (configuration.layout().isWitness()) {
+            LOG.info("{} is up as a witness", self);
+            return;
+        }
         LOG.info(
                 "{} is up: iSCSI on {}{}{}",
                 self,
@@ -641,7 +648,12 @@ public final class NodeAssembly implements AutoCloseable {
     private Targets startTargets(DataPath path, DescriptorBudget descriptors) {
         try {
             return new Targets(
-                    opened("iSCSI target", path.startIscsi(descriptors.iscsiConnections())),
+                    configuration.layout().isWitness()
+                            ? Optional.empty()
+                            : Optional.of(
+                                    opened(
+                                            "iSCSI target",
+                                            path.startIscsi(descriptors.iscsiConnections()))),
                     configuration
                             .addresses()
                             .nvme()
@@ -655,7 +667,7 @@ public final class NodeAssembly implements AutoCloseable {
         }
     }
 
-    private record Targets(IscsiTarget iscsi, Optional<NvmeTarget> nvme) {}
+    private record Targets(Optional<IscsiTarget> iscsi, Optional<NvmeTarget> nvme) {}
 
     private record Local(
             ProcessId self,
@@ -682,7 +694,7 @@ public final class NodeAssembly implements AutoCloseable {
         @Override
         public List<AssociationId> associations(HostProtocol protocol) {
             return switch (protocol) {
-                case ISCSI -> targets.iscsi().associations();
+                case ISCSI -> targets.iscsi().map(IscsiTarget::associations).orElse(List.of());
                 case NVME -> targets.nvme().map(Local::tcpAssociations).orElse(List.of());
                 case NVME_RDMA ->
                         targets.nvme().map(NvmeTarget::rdmaAssociations).orElse(List.of());

@@ -3,18 +3,26 @@ package io.ashlar.node.startup;
 import io.ashlar.common.Build;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.Shard;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeTraits;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ControllerRanges;
+import io.ashlar.node.configuration.NodeLayout;
+import io.ashlar.node.devices.ReportedClass;
 import io.ashlar.node.exit.OperatorException;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +41,10 @@ final class Registration {
     private final MetadataClient metadata;
     private final UUID cluster;
     private NodeRecord record;
+    private Map<DeviceId, ReportedClass> reported;
     private final List<String> rdmaPortals;
+    private final NodeLayout layout;
+    private final Supplier<Map<DeviceId, ReportedClass>> classes;
     private final Shard shard;
     private final Consumer<OperatorException> fatal;
     private boolean hasCaughtUp;
@@ -52,12 +63,17 @@ final class Registration {
             UUID cluster,
             NodeRecord record,
             List<String> rdmaPortals,
+            NodeLayout layout,
+            Supplier<Map<DeviceId, ReportedClass>> classes,
             Shard shard,
             Consumer<OperatorException> fatal) {
         this.metadata = metadata;
         this.cluster = cluster;
         this.record = record;
+        this.reported = classes.get();
         this.rdmaPortals = List.copyOf(rdmaPortals);
+        this.layout = layout;
+        this.classes = classes;
         this.shard = shard;
         this.fatal = fatal;
     }
@@ -91,6 +107,7 @@ final class Registration {
         boolean hasOthers =
                 shown != null
                         && !(shown.deviceBytes().equals(record.deviceBytes())
+                                && (!hasTraits(state) || shown.traits().equals(traits(state)))
                                 && Build.CURRENT.equals(
                                         state.versions().builds().get(record.id())));
         if (isShown && registered && hasOthers) {
@@ -98,6 +115,13 @@ final class Registration {
         } else if (isShown && !registered) {
             registered = true;
             LOG.info("registered as {} in cluster {}", record.process(), cluster);
+            if (hasOthers) {
+                submit();
+            }
+            if (!hasTraits(state) && state.isFounded() && !layout.equals(NodeLayout.NONE)) {
+                LOG.warn(
+                        "the site and the device classes apply only after 'ashlar upgrade finalize'");
+            }
         } else if (!isShown && registered) {
             end(
                     OperatorException.start(
@@ -181,8 +205,10 @@ final class Registration {
      * @param devices with the capacity of each
      */
     void updateDevices(SequencedMap<DeviceId, Long> devices) {
+        Map<DeviceId, ReportedClass> now = classes.get();
         shard.execute(() -> {
             record = record.withDevices(devices);
+            reported = now;
             onState(metadata.state());
         });
     }
@@ -197,15 +223,51 @@ final class Registration {
             return;
         }
         submitted = true;
-        boolean isKnown = metadata.state().nodes().containsKey(record.id());
-        metadata.submit(
+        ControlState state = metadata.state();
+        var announce =
                 new ClusterCommand.Announce(
-                        isKnown
+                        state.nodes().containsKey(record.id())
                                 ? new ClusterCommand.ReturnNode(record)
                                 : new ClusterCommand.RegisterNode(record),
-                        Build.CURRENT),
-                shard,
-                this::onOutcome);
+                        Build.CURRENT);
+        if (hasTraits(state)) {
+            metadata.submit(
+                    new ClusterCommand.DescribeNode(announce, traits(state)),
+                    shard,
+                    this::onOutcome);
+        } else if (!layout.isWitness()) {
+            metadata.submit(announce, shard, this::onOutcome);
+        } else if (state.isFounded()) {
+            end(
+                    OperatorException.start(
+                            "a witness needs format version "
+                                    + NodeTraits.FORMAT_VERSION
+                                    + "; upgrade all nodes, and run 'ashlar upgrade finalize'"));
+        } else {
+            // The founders wait for all voters, and this one cannot register in an older version.
+            metadata.submit(
+                    new ClusterCommand.FinalizeUpgrade(NodeTraits.FORMAT_VERSION),
+                    shard,
+                    outcome -> {
+                        if (outcome instanceof Outcome.Rejected rejected) {
+                            warnOnce("not registered yet: " + rejected.message());
+                        }
+                        retryLater();
+                    });
+        }
+    }
+
+    private static boolean hasTraits(ControlState state) {
+        return state.versions().active() >= NodeTraits.FORMAT_VERSION;
+    }
+
+    private NodeTraits traits(ControlState state) {
+        NodeRecord shown = state.nodes().get(record.id());
+        Map<DeviceId, DeviceClass> registered = shown == null ? Map.of() : shown.traits().classes();
+        SortedMap<DeviceId, DeviceClass> all = new TreeMap<>();
+        reported.forEach((device, each) -> all.put(device, each.given(registered.get(device))));
+        all.keySet().retainAll(record.devices());
+        return new NodeTraits(layout.isWitness(), layout.site(), all);
     }
 
     private void onOutcome(Outcome outcome) {

@@ -14,6 +14,7 @@ import io.ashlar.iscsi.IscsiTarget;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.configuration.NodeLayout;
 import io.ashlar.node.configuration.Security;
 import io.ashlar.node.datapath.DataPath;
 import io.ashlar.node.devices.DeviceSet;
@@ -115,7 +116,8 @@ final class ScratchNode implements AutoCloseable {
                 Optional.empty(),
                 Math.min(real.eventLoops(), LOOPS_MAX),
                 Duration.ZERO,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                NodeLayout.NONE);
     }
 
     /** Creates the directories and credentials of a new node. */

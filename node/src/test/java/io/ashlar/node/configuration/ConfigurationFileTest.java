@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ashlar.chunkstore.QueuePolicy;
 import io.ashlar.common.HostPort;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.node.exit.OperatorException;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -357,5 +360,42 @@ class ConfigurationFileTest {
                                         write(GOOD.replace("bootstrap: true", "bootstrap: Yes")))
                                 .bootstrap())
                 .isTrue();
+    }
+
+    @Test
+    void readsTheLayout() throws IOException {
+        NodeLayout layout =
+                ConfigurationFile.read(
+                                write(
+                                        GOOD
+                                                + "site: east\ndeviceClasses: {data: HDD}\nindexDirectories: {data/: ssd}\n"))
+                        .layout();
+
+        Path data = directory.resolve("data");
+        assertThat(layout)
+                .isEqualTo(
+                        new NodeLayout(
+                                false,
+                                "east",
+                                Map.of(data, DeviceClass.HDD),
+                                Map.of(data, directory.resolve("ssd"))));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    witness: true | a witness has no disks
+                    site: two words | is not a valid name
+                    deviceClasses: {data: tape} | write nvme, ssd or hdd
+                    deviceClasses: {other: ssd} | is not in dataDirectories
+                    indexDirectories: {data: data/index} | is in a data directory
+                    indexDirectories: ssd | is not a mapping
+                    """)
+    void refusesAWrongLayout(String line, String message) {
+        assertThatThrownBy(() -> ConfigurationFile.read(write(GOOD + line + "\n")))
+                .isInstanceOf(OperatorException.class)
+                .hasMessageContaining(message);
     }
 }

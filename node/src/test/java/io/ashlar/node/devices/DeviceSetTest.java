@@ -9,12 +9,15 @@ import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.QueuePolicy;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.RandomSource;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.configuration.NodeLayout;
 import io.ashlar.node.configuration.Security;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.identity.NodeDirectory;
@@ -24,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -57,6 +61,11 @@ class DeviceSetTest {
     }
 
     static NodeConfiguration configuration(Path home, List<Path> disks, long deviceBytes) {
+        return configuration(home, disks, deviceBytes, NodeLayout.NONE);
+    }
+
+    private static NodeConfiguration configuration(
+            Path home, List<Path> disks, long deviceBytes, NodeLayout layout) {
         HostPort any = new HostPort("127.0.0.1", 1);
         return new NodeConfiguration(
                 home.resolve("node.yaml"),
@@ -77,7 +86,8 @@ class DeviceSetTest {
                 Optional.empty(),
                 1,
                 Duration.ZERO,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                layout);
     }
 
     @AfterEach
@@ -460,5 +470,43 @@ class DeviceSetTest {
     private static void runTheCommandIn(String message) throws Exception {
         String command = message.substring(message.indexOf("touch "));
         assertThat(new ProcessBuilder("sh", "-c", command).inheritIO().start().waitFor()).isZero();
+    }
+
+    @Test
+    void aDeviceWaitsForTheDiskOfItsIndexOrIsReplaced() throws IOException {
+        Path ssd = Files.createDirectory(home.resolve("ssd"));
+        Path one = home.resolve("one");
+        configuration =
+                configuration(
+                        home,
+                        List.of(one, home.resolve("two")),
+                        1L << 40,
+                        new NodeLayout(false, "", Map.of(one, DeviceClass.HDD), Map.of(one, ssd)));
+        directory.noteFormat(FormatVersion.NEWEST.number());
+        DeviceId first;
+        try (DeviceSet devices = open()) {
+            first = devices.all().getFirst().id();
+            assertThat(devices.classes())
+                    .containsEntry(first, new ReportedClass(DeviceClass.HDD, true));
+        }
+
+        Path unmounted = Files.move(ssd, home.resolve("unmounted"));
+        try (DeviceSet devices = open()) {
+            assertThat(devices.working()).hasSize(1);
+            assertThat(devices.all().getFirst().failure().orElseThrow())
+                    .contains("index and journal are missing");
+            assertThatThrownBy(() -> devices.replace(first))
+                    .hasMessageContaining("indexDirectories");
+        }
+        Files.move(unmounted, ssd);
+        try (DeviceSet devices = open()) {
+            assertThat(devices.working()).hasSize(2);
+        }
+
+        Files.move(ssd, unmounted);
+        Files.createDirectory(ssd);
+        try (DeviceSet devices = open()) {
+            assertThat(devices.replace(first).indexDirectory().orElseThrow()).hasParentRaw(ssd);
+        }
     }
 }

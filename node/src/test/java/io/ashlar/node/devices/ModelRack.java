@@ -2,19 +2,23 @@ package io.ashlar.node.devices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.Build;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeTraits;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.healing.HealingRules;
 import io.ashlar.metadata.healing.PlacementController;
@@ -26,14 +30,18 @@ import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Planner;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.testsupport.Fixtures;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Nodes with mixed disks under the production state machine, control loop, planner and disk
@@ -41,6 +49,11 @@ import java.util.UUID;
  */
 final class ModelRack {
     static final int DISKS = 12;
+
+    static final List<String> SITES = List.of("east", "west");
+
+    /** A node's other disks are HDDs. */
+    private static final int SSDS = 4;
 
     private static final long TB = 1_000_000_000_000L;
     private static final List<Long> SIZES = List.of(4 * TB, 8 * TB, 12 * TB, 16 * TB);
@@ -88,19 +101,62 @@ final class ModelRack {
                         new DeviceId(new UUID(id, disk)), SIZES.get(random.nextInt(SIZES.size())));
             }
             String address = "node" + id + ":1";
+            var node =
+                    new NodeRecord(
+                            new NodeId(id),
+                            1,
+                            new UUID(id, 0),
+                            "host" + id,
+                            new NodeRecord.Addresses(address, address, address, address, address),
+                            disks,
+                            NodeRecord.AdminState.ACTIVE,
+                            NodeRecord.Settings.NONE);
+            TreeMap<DeviceId, DeviceClass> classes = new TreeMap<>();
+            disks.keySet()
+                    .forEach(disk ->
+                            classes.put(
+                                    disk,
+                                    classes.size() < SSDS ? DeviceClass.SSD : DeviceClass.HDD));
             apply(
-                    new ClusterCommand.RegisterNode(
-                            new NodeRecord(
-                                    new NodeId(id),
-                                    1,
-                                    new UUID(id, 0),
-                                    "host" + id,
-                                    new NodeRecord.Addresses(
-                                            address, address, address, address, address),
-                                    disks,
-                                    NodeRecord.AdminState.ACTIVE,
-                                    NodeRecord.Settings.NONE)));
+                    new ClusterCommand.DescribeNode(
+                            new ClusterCommand.Announce(
+                                    new ClusterCommand.RegisterNode(node), Build.CURRENT),
+                            new NodeTraits(false, SITES.get(id % 2), classes)));
         }
+    }
+
+    void addWitness() {
+        apply(Fixtures.witness(state.nodes().size() + 1));
+    }
+
+    void setLayout(PoolLayout layout, int replicas) {
+        apply(
+                new ClusterCommand.SetLayout(
+                        new ClusterCommand.SetReplicas(
+                                pool().id(), replicas, Topology.defaultMinimum(layout, replicas)),
+                        layout));
+    }
+
+    /** The sites of each group's primary and of its other members. */
+    List<List<String>> sitesOfGroups() {
+        return state.placementGroups().values().stream()
+                .map(group ->
+                        Stream.concat(
+                                        Stream.of(state.siteOf(group.primary())),
+                                        group.members().keySet().stream()
+                                                .filter(node -> !node.equals(group.primary()))
+                                                .map(state::siteOf)
+                                                .sorted())
+                                .toList())
+                .toList();
+    }
+
+    /** The servers with only those disks that the pool may use. */
+    private List<NodeRecord> usable() {
+        return state.servers().stream()
+                .filter(pool().layout()::accepts)
+                .map(pool().layout()::forReplicas)
+                .toList();
     }
 
     void setReplicas(int replicas) {
@@ -118,7 +174,7 @@ final class ModelRack {
     }
 
     double rawBytes() {
-        return state.nodes().values().stream()
+        return usable().stream()
                 .flatMap(node -> node.deviceBytes().values().stream())
                 .mapToDouble(Long::doubleValue)
                 .sum();
@@ -153,7 +209,12 @@ final class ModelRack {
         missing.removeAll(group.members().keySet());
         for (NodeId id : missing) {
             NodeRecord node = state.nodes().get(id);
-            var member = new Member(id, 1, node.bootId(), node.devices().getFirst());
+            var member =
+                    new Member(
+                            id,
+                            1,
+                            node.bootId(),
+                            pool().layout().forReplicas(node).devices().getFirst());
             reconfigure(pg, new Change.Add(member, group.targetsIndex()));
         }
         if (!group.primary().equals(group.preferred())) {
@@ -178,7 +239,7 @@ final class ModelRack {
     double usableShare() {
         long replicaBytes = (long) (FILL * rawBytes() / pool().pgCount() / pool().replicas());
         return FILL
-                / state.nodes().values().stream()
+                / usable().stream()
                         .mapToDouble(node -> highestFill(node, replicaBytes))
                         .max()
                         .orElseThrow();
@@ -192,8 +253,13 @@ final class ModelRack {
         for (PgConfig group : state.placementGroups().values()) {
             Member member = group.members().get(node.id());
             if (member != null) {
-                disks.get(member.device()).replicas.put(group.id(), replicaBytes);
-                disks.get(member.device()).usedBytes += replicaBytes;
+                // A disk of another class is emptied like a draining one.
+                BalancePlan.Disk disk =
+                        disks.computeIfAbsent(
+                                member.device(),
+                                id -> new BalancePlan.Disk(id, Long.MAX_VALUE, 0, true));
+                disk.replicas.put(group.id(), replicaBytes);
+                disk.usedBytes += replicaBytes;
             }
         }
         BalancePlan plan = new BalancePlan(List.copyOf(disks.values()), true);
@@ -201,6 +267,27 @@ final class ModelRack {
             plan.onEnded(move.get(), replicaBytes);
             disks.get(move.get().to()).replicas.put(move.get().pg(), replicaBytes);
         }
-        return disks.values().stream().mapToDouble(BalancePlan.Disk::fill).max().orElseThrow();
+        return disks.values().stream()
+                .mapToDouble(disk ->
+                        disk.isDraining && disk.usedBytes > 0
+                                ? Double.POSITIVE_INFINITY
+                                : disk.fill())
+                .max()
+                .orElseThrow();
+    }
+
+    /** The size of the smaller site, relative to the mean. */
+    double smallerSiteShare() {
+        return 2
+                * SITES.stream()
+                        .mapToDouble(site ->
+                                usable().stream()
+                                        .filter(node -> node.isIn(site))
+                                        .flatMap(node -> node.deviceBytes().values().stream())
+                                        .mapToDouble(Long::doubleValue)
+                                        .sum())
+                        .min()
+                        .orElseThrow()
+                / rawBytes();
     }
 }

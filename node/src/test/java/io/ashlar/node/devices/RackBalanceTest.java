@@ -2,10 +2,16 @@ package io.ashlar.node.devices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.data.DeviceClass;
+import io.ashlar.metadata.cluster.PoolLayout;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A rack with the default pool uses its disks without an operator, and grows with few moves. */
 final class RackBalanceTest {
@@ -49,5 +55,42 @@ final class RackBalanceTest {
                 .isBetween((double) copiesPerGroup, copiesPerGroup + 0.1);
         assertThat(rack.memberCounts()).containsOnly(replicas);
         assertThat(rack.pool().inSyncMin()).isEqualTo(replicas - 1);
+    }
+
+    @Tag("rack")
+    @ParameterizedTest(name = "{0} nodes")
+    @ValueSource(ints = {12, 24})
+    void aRunningRackBecomesTwoSitesAndGrowsInBoth(int nodes) {
+        ModelRack rack = new ModelRack(nodes);
+        rack.addWitness();
+
+        rack.setLayout(PoolLayout.in(ModelRack.SITES), 4);
+
+        double converted = rack.settle();
+        assertThat(rack.sitesOfGroups()).containsOnly(List.of("east", "east", "west", "west"));
+        assertThat(converted).isLessThan(0.5);
+        double raw = rack.rawBytes();
+        rack.addNodes(2);
+        double moved = rack.settle() / (1 - raw / rack.rawBytes());
+        System.out.printf(
+                "%d nodes in two sites: %.2f of the replicas copied; with 2 more: %.1f %% usable, %.2f times the least moved%n",
+                nodes, converted, 100 * rack.usableShare(), moved);
+        assertThat(rack.sitesOfGroups()).containsOnly(List.of("east", "east", "west", "west"));
+        assertThat(moved).isLessThanOrEqualTo(MOVES_MAX);
+        // The smaller site fills first.
+        assertThat(rack.usableShare()).isGreaterThanOrEqualTo(USABLE_MIN * rack.smallerSiteShare());
+    }
+
+    @Tag("rack")
+    @ParameterizedTest
+    @EnumSource(names = {"SSD", "HDD"})
+    void aPoolUsesMostOfItsClassAndNothingElse(DeviceClass wanted) {
+        ModelRack rack = new ModelRack(12);
+
+        rack.setLayout(new PoolLayout(List.of(), Optional.of(wanted), Optional.empty()), 3);
+        rack.settle();
+
+        System.out.printf("class %s: %.1f %% usable%n", wanted.text(), 100 * rack.usableShare());
+        assertThat(rack.usableShare()).isGreaterThanOrEqualTo(USABLE_MIN);
     }
 }

@@ -6,14 +6,17 @@ import io.ashlar.chunkstore.QueuePolicy;
 import io.ashlar.common.Build;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.Compression;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.NodeTraits;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.model.Command;
-import io.ashlar.metadata.planning.Planner;
 import io.ashlar.node.QueueShard;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.configuration.NodeLayout;
 import io.ashlar.node.configuration.Security;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.Fixtures;
@@ -21,8 +24,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class FoundingTest {
@@ -54,11 +59,12 @@ class FoundingTest {
                 Optional.empty(),
                 1,
                 Duration.ZERO,
-                OptionalInt.empty());
+                OptionalInt.empty(),
+                NodeLayout.NONE);
     }
 
     private void start(int voters) {
-        new ClusterBootstrap(metadata, configuration(voters), Planner::place, shard).start();
+        new ClusterBootstrap(metadata, configuration(voters), shard).start();
         shard.run();
     }
 
@@ -105,7 +111,7 @@ class FoundingTest {
     void writesTheSettingsAsACommand() {
         ClusterSettings later =
                 new ClusterSettings(Duration.ofMinutes(20), 16, true, 1 << 20, 1 << 30);
-        new ClusterBootstrap(metadata, configuration(1), later, Planner::place, shard).start();
+        new ClusterBootstrap(metadata, configuration(1), later, shard).start();
         shard.run();
         shard.fireTimers();
         assertThat(metadata.submitted)
@@ -149,6 +155,16 @@ class FoundingTest {
         for (int i = 0; i < 4; i++) {
             shard.fireTimers();
         }
+        assertThat(metadata.state().isFounded()).as("before the nodes' sites are known").isFalse();
+        for (NodeRecord node : metadata.state().servers()) {
+            var classes = new TreeMap<>(Map.of(node.devices().getFirst(), DeviceClass.SSD));
+            metadata.apply(
+                    new ClusterCommand.DescribeNode(
+                            new ClusterCommand.Announce(
+                                    new ClusterCommand.ReturnNode(node), Build.CURRENT),
+                            new NodeTraits(false, "", classes)));
+        }
+        shard.fireTimers();
         assertThat(metadata.state().isFounded()).isTrue();
         assertThat(metadata.state().versions().active()).isEqualTo(3);
     }

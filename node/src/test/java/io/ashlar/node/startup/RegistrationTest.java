@@ -9,12 +9,14 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControllerRanges;
 import io.ashlar.node.QueueShard;
+import io.ashlar.node.configuration.NodeLayout;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.Fixtures;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +32,8 @@ class RegistrationTest {
                                 cluster,
                                 Fixtures.node(1, 101),
                                 List.of(),
+                                NodeLayout.NONE,
+                                Map::of,
                                 shard,
                                 fatal::add)
                         .start();
@@ -84,6 +88,8 @@ class RegistrationTest {
                         Fixtures.CLUSTER,
                         Fixtures.node(1, 101),
                         List.of(),
+                        NodeLayout.NONE,
+                        Map::of,
                         shard,
                         fatal::add);
         registration.start();
@@ -122,7 +128,16 @@ class RegistrationTest {
     @Test
     void claimsControllerIdsIfItsIdGivesItNone() {
         NodeRecord node = Fixtures.node(64, 164).withNvme("192.0.2.64:4420");
-        new Registration(metadata, Fixtures.CLUSTER, node, List.of(), shard, fatal::add).start();
+        new Registration(
+                        metadata,
+                        Fixtures.CLUSTER,
+                        node,
+                        List.of(),
+                        NodeLayout.NONE,
+                        Map::of,
+                        shard,
+                        fatal::add)
+                .start();
         settle();
         assertThat(ControllerRanges.of(metadata.state(), node.id())).hasValue(63);
     }
@@ -161,6 +176,8 @@ class RegistrationTest {
                                 Fixtures.CLUSTER,
                                 Fixtures.node(1, 100),
                                 portals,
+                                NodeLayout.NONE,
+                                Map::of,
                                 shard,
                                 fatal::add)
                         .start();

@@ -104,7 +104,7 @@ final class Namespaces {
                 volume.bytes() / volume.logicalBlockBytes(),
                 volume.logicalBlockBytes(),
                 volume.identity(),
-                anaGroup(volumes.paths(volume.id())),
+                anaGroup(volumes.paths(volume.id(), host)),
                 volume.atomicBytes(),
                 volume.isWriteProtected(),
                 volume.hasCache());
@@ -150,7 +150,7 @@ final class Namespaces {
         SortedMap<Integer, AnaLog.State> states = new TreeMap<>();
         NodeId here = volumes.localNode();
         byId.forEach((id, volume) -> {
-            SortedMap<NodeId, PathState> paths = volumes.paths(volume.id());
+            SortedMap<NodeId, PathState> paths = volumes.paths(volume.id(), host);
             int group = anaGroup(paths);
             members.computeIfAbsent(group, _ -> new ArrayList<>()).add(id);
             states.put(group, state(paths.getOrDefault(here, PathState.UNAVAILABLE)));

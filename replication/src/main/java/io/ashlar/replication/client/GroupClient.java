@@ -30,6 +30,9 @@ final class GroupClient implements BlockGroups {
     /** The delay before a rejected request is resent, unless the view changes first. */
     private static final long RETRY_NANOS = 50_000_000L;
 
+    /** A read that a secondary has not answered after so many retry delays goes to the primary. */
+    private static final int SECONDARY_TICKS_MAX = 6;
+
     private static final class Outstanding {
         /** Replaced when a split gives its chunk to another group. */
         volatile PgRequest request;
@@ -43,6 +46,9 @@ final class GroupClient implements BlockGroups {
 
         /** Whether an earlier attempt has an unknown outcome. */
         boolean mayHaveRun;
+
+        /** For a read at a secondary, the timer's ticks that it may still take; else 0. */
+        int secondaryTicks;
 
         volatile boolean cancelled;
 
@@ -60,6 +66,7 @@ final class GroupClient implements BlockGroups {
     private final Map<Long, Outstanding> outstanding = new ConcurrentSkipListMap<>();
 
     private final int clientCount;
+    private final SiteReplicas siteReplicas;
     private ControlState view;
     private long nextId;
     private boolean timerRuns;
@@ -74,6 +81,7 @@ final class GroupClient implements BlockGroups {
         this.shard = shard;
         this.transport = transport;
         this.view = view;
+        this.siteReplicas = new SiteReplicas(transport.self().node(), shard);
         this.clientCount = clientCount;
         this.nextId = (long) clientCount + number;
     }
@@ -107,7 +115,10 @@ final class GroupClient implements BlockGroups {
         return item == null ? null : item.request;
     }
 
-    /** Sends to the current primary. If that fails, the timer or a new stream triggers a retry. */
+    /**
+     * Sends to the current primary, or a read at first to a secondary in this site. If that fails,
+     * the timer or a new stream triggers a retry.
+     */
     private void send(Outstanding item) {
         item.mayHaveRun |= item.sentTo != null;
         item.sentTo = null;
@@ -118,16 +129,27 @@ final class GroupClient implements BlockGroups {
         }
         PgConfig config = view.placementGroups().get(item.request.pg());
         Member primary = config == null ? null : config.members().get(config.primary());
+        Member secondary =
+                item.attempt == 0
+                                && pool != null
+                                && config != null
+                                && item.request instanceof PgRequest.Read
+                        ? siteReplicas.choose(view, pool, config)
+                        : null;
+        item.secondaryTicks = secondary == null ? 0 : SECONDARY_TICKS_MAX;
         if (config != null && primary != null) {
+            Member receiver = secondary == null ? primary : secondary;
             item.attempt++;
             item.primaryEpoch = config.primaryEpoch();
             GroupRequest message =
                     new GroupRequest(item.id, item.attempt, config.primaryEpoch(), item.request);
-            if (transport.send(Lane.DATA, primary.node(), message)) {
-                item.sentTo = primary.process();
+            if (transport.send(Lane.DATA, receiver.node(), message)) {
+                item.sentTo = receiver.process();
             }
         }
-        if (item.sentTo == null) {
+        if (item.sentTo == null && secondary != null) {
+            send(item);
+        } else if (item.sentTo == null || secondary != null) {
             armTimer();
         }
     }
@@ -145,6 +167,12 @@ final class GroupClient implements BlockGroups {
             if (item.cancelled) {
                 outstanding.remove(item.id);
             } else if (item.sentTo == null) {
+                send(item);
+            } else if (item.secondaryTicks > 1) {
+                item.secondaryTicks--;
+                armTimer();
+            } else if (item.secondaryTicks == 1) {
+                siteReplicas.avoid(item.sentTo.node());
                 send(item);
             }
         }
@@ -195,7 +223,9 @@ final class GroupClient implements BlockGroups {
         PgReply reply = response.reply().orElse(null);
         if (reply == null) {
             item.mayHaveRun = true; // it may have been pending when the term ended
-            if (newest) {
+            if (newest && item.secondaryTicks > 0) {
+                send(item);
+            } else if (newest) {
                 item.sentTo = null;
                 armTimer();
             }

@@ -12,6 +12,7 @@ import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.state.CachedWrites;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.replication.GroupStatus;
 import io.ashlar.replication.MoveOutcome;
 import io.ashlar.replication.PeerTransport.Lane;
@@ -551,12 +552,16 @@ public final class PlacementGroup {
         if (removal.isDropped()) {
             location.placeAnew();
         }
-        if (location.leaveSlowDevice()) {
+        if (location.leaveSlowDevice() || location.leaveWrongClass()) {
             follower.onDeviceSwitched();
             replica.onDeviceSwitched();
             return;
         }
-        if (environment.isKeptOut(id, environment.self().node(), device.id())
+        if (Topology.isLastInSite(context.view(), current, environment.self().node(), List.of())) {
+            environment.joinDelay().end();
+        }
+        if (location.isEmptyOnWrongClass()
+                || environment.isKeptOut(id, environment.self().node(), device.id())
                 || environment
                         .joinDelay()
                         .delays(current, context.inSyncMin(), environment.leases()::isLeaving)) {
@@ -735,7 +740,7 @@ public final class PlacementGroup {
 
     /**
      * Handles an owner's request for one primary term. The reply is empty if this process is not
-     * the primary of that term.
+     * the primary of that term, and cannot serve it as a secondary in the owner's site either.
      */
     public void onRequest(
             long primaryEpoch,
@@ -748,7 +753,9 @@ public final class PlacementGroup {
                 active != null
                         && (active.primaryEpoch() == primaryEpoch
                                 || !environment.rules().has(Rule.REQUEST_LEAD));
-        if (active == null || !meant) {
+        if (active == null && request instanceof PgRequest.Read read && context.spansSites()) {
+            readLocally(read, answer);
+        } else if (active == null || !meant) {
             answer.accept(Optional.empty());
         } else {
             active.requests().submit(request, origin, answer);
@@ -756,8 +763,8 @@ public final class PlacementGroup {
     }
 
     /**
-     * Handles a read of an owner on this node. The reply is empty if the primary must serve it:
-     * this process is not a secondary, or may lack the latest write.
+     * Handles a read of an owner on this node or in its site. The reply is empty if the primary
+     * must serve it: this process is not a secondary, or may lack the latest write.
      */
     public void readLocally(PgRequest.Read read, Consumer<Optional<PgReply>> answer) {
         assert shard.isCurrent();

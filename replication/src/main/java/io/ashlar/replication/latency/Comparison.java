@@ -1,18 +1,23 @@
 package io.ashlar.replication.latency;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.data.DeviceClass;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.replication.SlowComponent;
 import io.ashlar.replication.wire.LatencyMessage.DeviceLatency;
 import io.ashlar.replication.wire.LatencyMessage.LatencyReport;
 import io.ashlar.replication.wire.LatencyMessage.PeerLatency;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Compares each component's latency with that of its peers, from the nodes' reports. Pure. */
 final class Comparison {
@@ -61,13 +66,14 @@ final class Comparison {
      * Returns the results of the devices, of the links that both ends have measured, and of the
      * nodes that are not plainly fast.
      */
-    static List<Result> of(SortedMap<NodeId, LatencyReport> reports) {
+    static List<Result> of(
+            SortedMap<NodeId, LatencyReport> reports, Map<NodeId, NodeRecord> nodes) {
         List<RoundTrip> trips = roundTrips(reports);
         trips.sort((a, b) -> Long.compare(a.nanos, b.nanos));
         List<Result> results = new ArrayList<>();
         addNodes(trips, results);
         addLinks(trips, results);
-        addDevices(reports, results);
+        addDevices(reports, nodes, results);
         return results;
     }
 
@@ -132,20 +138,40 @@ final class Comparison {
         });
     }
 
-    private static void addDevices(SortedMap<NodeId, LatencyReport> reports, List<Result> results) {
-        List<Long> all =
-                reports.values().stream()
-                        .flatMap(report -> report.devices().stream())
-                        .map(DeviceLatency::nanos)
-                        .sorted()
-                        .toList();
-        OptionalLong usual = medianOfFaster(all, 1);
+    /**
+     * A device's peers are those of its class. If these are too few, the slower classes count too.
+     */
+    private static void addDevices(
+            SortedMap<NodeId, LatencyReport> reports,
+            Map<NodeId, NodeRecord> nodes,
+            List<Result> results) {
+        Map<DeviceClass, List<Result>> byClass = new EnumMap<>(DeviceClass.class);
         reports.forEach((node, report) -> {
             for (DeviceLatency each : report.devices()) {
+                DeviceClass its =
+                        Optional.ofNullable(nodes.get(node))
+                                .flatMap(record -> record.classOf(each.device()))
+                                .orElse(DeviceClass.SSD);
                 var id = new SlowComponent.Device(node, each.device());
-                results.add(new Result(id, each.nanos(), usual));
+                byClass.computeIfAbsent(its, _ -> new ArrayList<>())
+                        .add(new Result(id, each.nanos(), OptionalLong.empty()));
             }
         });
+        byClass.forEach((its, measured) -> {
+            OptionalLong ofClass = usual(measured.stream());
+            OptionalLong usual =
+                    ofClass.isPresent()
+                            ? ofClass
+                            : usual(
+                                    byClass.entrySet().stream()
+                                            .filter(other -> other.getKey().compareTo(its) >= 0)
+                                            .flatMap(other -> other.getValue().stream()));
+            measured.forEach(each -> results.add(new Result(each.id, each.nanos, usual)));
+        });
+    }
+
+    private static OptionalLong usual(Stream<Result> devices) {
+        return medianOfFaster(devices.map(Result::nanos).sorted().toList(), 1);
     }
 
     private static OptionalLong median(List<RoundTrip> sorted, Predicate<RoundTrip> which) {

@@ -140,7 +140,8 @@ public final class LatencyMonitor implements MessageFamily {
             return;
         }
         ControlState state = metadata.state();
-        if (state.versions().active() >= LatencyMessage.FORMAT) {
+        // A witness may be far away, and no I/O waits for it.
+        if (state.versions().active() >= LatencyMessage.FORMAT && !state.isWitness(self.node())) {
             long now = clock.nanos();
             updatePeers(state);
             if (now - reportedNanos >= REPORT_NANOS - SAMPLE_NANOS / 2) {
@@ -162,7 +163,7 @@ public final class LatencyMonitor implements MessageFamily {
                 verdicts.forget(id);
             }
         }
-        for (NodeRecord node : state.nodes().values()) {
+        for (NodeRecord node : state.servers()) {
             if (!node.id().equals(self.node())) {
                 peers.computeIfAbsent(node.id(), _ -> new PeerTimer(node.process()));
             }
@@ -209,7 +210,7 @@ public final class LatencyMonitor implements MessageFamily {
             SortedMap<NodeId, LatencyReport> current = new TreeMap<>(Map.of(self.node(), own));
             reports.values().removeIf(each -> now - each.atNanos > REPORT_AGE_NANOS_MAX);
             reports.forEach((node, each) -> current.put(node, each.report));
-            verdicts.update(Comparison.of(current), now);
+            verdicts.update(Comparison.of(current, metadata.state().nodes()), now);
             decidedNanos = now;
             report = new LatencyReport(roundTrips, writes, true, verdicts.slow());
         } else if (now - decidedNanos > VERDICT_AGE_NANOS_MAX) {

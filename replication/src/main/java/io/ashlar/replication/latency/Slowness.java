@@ -9,6 +9,7 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.replication.SlowComponent;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -66,11 +67,14 @@ public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue) {
      * @param isLeaving whether a process is shutting down, and so does not count for the minimum
      */
     public SortedSet<NodeId> removable(
-            PgConfig group, int inSyncMin, Predicate<ProcessId> isLeaving) {
+            ControlState state, PgConfig group, int inSyncMin, Predicate<ProcessId> isLeaving) {
         SortedSet<NodeId> removable = new TreeSet<>();
         long spare = isEmpty() ? 0 : staying(group, isLeaving) - inSyncMin;
         for (NodeId node : group.members().keySet()) {
-            if (removable.size() < spare && !node.equals(group.primary()) && affects(group, node)) {
+            if (removable.size() < spare
+                    && !node.equals(group.primary())
+                    && affects(group, node)
+                    && !Topology.isLastInSite(state, group, node, removable)) {
                 removable.add(node);
             }
         }
@@ -91,6 +95,7 @@ public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue) {
                 && pool != null
                 && group.targets().contains(node)
                 && !group.members().containsKey(node)
+                && !Topology.isLastInSite(state, group, node, List.of())
                 && staying(group, isLeaving) >= pool.inSyncMin();
     }
 

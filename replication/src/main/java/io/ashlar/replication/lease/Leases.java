@@ -1,6 +1,7 @@
 package io.ashlar.replication.lease;
 
 import io.ashlar.common.Clock;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.replication.PgRules;
@@ -11,8 +12,10 @@ import io.ashlar.replication.wire.LeaseMessage.HeartbeatReply;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * This process's leases (docs/protocol.md, "Leases and grace"). Leases are per pair of processes,
@@ -34,6 +37,11 @@ public final class Leases {
     private static final class Peer {
         final ArrayDeque<Answer> answers = new ArrayDeque<>();
         int freePercent = 100;
+
+        /** Those of its devices that are not writable; empty if it has not said which. */
+        List<DeviceId> fullDevices = List.of();
+
+        boolean isolated;
         long answeredNanos = NEVER;
         int takeovers;
         boolean leaving;
@@ -66,6 +74,7 @@ public final class Leases {
     public synchronized Optional<HeartbeatReply> onHeartbeat(
             ProcessId from, Heartbeat heartbeat, long configIndex, int freePercent) {
         Peer peer = peer(from);
+        peer.isolated = heartbeat.isolated();
         peer.leaving = heartbeat.leaving();
         peer.wantsOut = heartbeat.wantsOut();
         if (peer.takeovers > 0 && rules.has(Rule.LEASE_WITHHELD)) {
@@ -94,6 +103,9 @@ public final class Leases {
                         ? peer(from)
                         : byNode.computeIfAbsent(from.node(), n -> new Peer());
         peer.freePercent = answer.freePercent();
+        if (peer.freePercent > 0) {
+            peer.fullDevices = List.of();
+        }
         long fromNanos = rules.has(Rule.LEASE_FROM_SENT) ? answer.sentNanos() : clock.nanos();
         peer.answers.addLast(new Answer(fromNanos, answer.configIndex()));
         if (peer.answers.size() > ANSWERS_KEPT) {
@@ -139,10 +151,26 @@ public final class Leases {
         return peer != null && !peer.answers.isEmpty();
     }
 
-    /** Whether the process last reported writable devices. True before its first report. */
-    public synchronized boolean isWritable(ProcessId member) {
+    public synchronized void onFullDevices(ProcessId from, List<DeviceId> devices) {
+        peer(from).fullDevices = devices;
+    }
+
+    /**
+     * Whether the process last reported no full device that matters. True before its first report.
+     *
+     * @param matters asked only if the process has named its full devices
+     */
+    public synchronized boolean isWritable(ProcessId member, Predicate<DeviceId> matters) {
         Peer peer = peers.get(member);
-        return peer == null || peer.freePercent > 0;
+        return peer == null
+                || peer.freePercent > 0
+                || (!peer.fullDevices.isEmpty() && peer.fullDevices.stream().noneMatch(matters));
+    }
+
+    /** Whether the process's last heartbeat said that it is isolated. */
+    synchronized boolean isIsolated(ProcessId member) {
+        Peer peer = peers.get(member);
+        return peer != null && peer.isolated;
     }
 
     /** Whether the process has announced a shutdown. */

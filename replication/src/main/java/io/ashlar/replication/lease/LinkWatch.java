@@ -4,6 +4,7 @@ import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Links.Link;
+import io.ashlar.metadata.state.Sides;
 import io.ashlar.replication.ReplicationSettings;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -92,7 +93,7 @@ public final class LinkWatch {
      * @param nodes all registered nodes
      * @return the nodes that this one receives nothing from, to be sent in the heartbeat
      */
-    public synchronized List<NodeId> update(Collection<NodeId> nodes) {
+    public synchronized List<NodeId> update(Collection<NodeId> nodes, Sides sides) {
         long now = clock.nanos();
         long pausedNanos = now - updatedNanos - 2 * heartbeatNanos;
         updatedNanos = now;
@@ -113,7 +114,7 @@ public final class LinkWatch {
         unheard.removeIf(this::isHeard);
         reports.put(self, new Report(unheard, now));
         updateLiveNodes(nodes, now);
-        links = evaluate(lost(), now);
+        links = evaluate(lost(), sides, now);
         return new ArrayList<>(unheard);
     }
 
@@ -156,7 +157,7 @@ public final class LinkWatch {
         return lost;
     }
 
-    private Links evaluate(TreeSet<Link> lost, long now) {
+    private Links evaluate(TreeSet<Link> lost, Sides sides, long now) {
         lost.forEach(link -> histories.computeIfAbsent(Pair.of(link), _ -> new LinkHistory()));
         TreeSet<Link> counting = new TreeSet<>();
         TreeSet<Link> restored = new TreeSet<>();
@@ -181,7 +182,7 @@ public final class LinkWatch {
         counting.retainAll(lost);
         return counting.isEmpty() && restored.isEmpty()
                 ? Links.INTACT
-                : new Links(counting, restored);
+                : new Links(counting, restored, sides);
     }
 
     /** A node that has just started does not reach all peers at the same moment. */

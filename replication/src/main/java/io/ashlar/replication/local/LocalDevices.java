@@ -116,4 +116,12 @@ public final class LocalDevices {
         device.ifPresent(each -> each.open(pg, striping, loader, _ -> {}));
         return device.isPresent();
     }
+
+    /** The working devices that accept no writes. */
+    public List<DeviceId> full() {
+        return working().stream()
+                .filter(device -> !device.space().writable())
+                .map(ChunkDevice::id)
+                .toList();
+    }
 }

@@ -13,6 +13,7 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Sides;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.EncodedSpace;
 import io.ashlar.replication.ExternalImages;
@@ -51,6 +52,7 @@ import io.ashlar.replication.group.shared.VolumeChanges;
 import io.ashlar.replication.latency.LatencyMonitor;
 import io.ashlar.replication.lease.Leases;
 import io.ashlar.replication.lease.LinkWatch;
+import io.ashlar.replication.lease.TieBreak;
 import io.ashlar.replication.local.LocalDevices;
 import io.ashlar.replication.local.LocalGroups;
 import io.ashlar.replication.wire.ForwardMessage.PrepareByReference;
@@ -153,6 +155,7 @@ public final class ReplicationNode implements BlockGroups {
                         clients,
                         ciphers,
                         leases,
+                        new TieBreak(transport.self().node(), clock, metadata, leases, settings),
                         latencies::slowness,
                         counters,
                         new HandOvers(settings.handOversMax()),
@@ -379,18 +382,24 @@ public final class ReplicationNode implements BlockGroups {
 
     private void sendHeartbeat() {
         Set<NodeId> nodes = environment.metadata().state().nodes().keySet();
+        Sides sides = environment.tieBreak().sides();
         LeaseMessage.Heartbeat heartbeat =
                 new LeaseMessage.Heartbeat(
                         environment.clock().nanos(),
                         environment.isIsolated(),
                         environment.handOvers().isAt(ShutdownStage.ANNOUNCED),
                         environment.handOvers().isAt(ShutdownStage.LEAVING_GROUPS),
-                        links.update(nodes));
+                        links.update(nodes, sides));
         for (NodeId node : nodes) {
             if (!node.equals(environment.self().node())) {
                 environment.transport().send(Lane.LIVENESS, node, heartbeat);
             }
         }
+        environment
+                .tieBreak()
+                .report()
+                .ifPresent(report ->
+                        environment.transport().sendToAll(Lane.LIVENESS, sides.losers(), report));
     }
 
     private long newestConfigIndex() {
@@ -426,19 +435,27 @@ public final class ReplicationNode implements BlockGroups {
         @Override
         public void receive(ProcessId from, PeerMessage message) {
             switch ((LeaseMessage) message) {
-                case LeaseMessage.Heartbeat heartbeat -> {
-                    links.onHeartbeat(from.node(), heartbeat.unreachable());
-                    leases.onHeartbeat(from, heartbeat, newestConfigIndex(), devices.freePercent())
-                            .ifPresent(answer ->
-                                    environment
-                                            .transport()
-                                            .send(Lane.LIVENESS, from.node(), answer));
-                }
+                case LeaseMessage.Heartbeat heartbeat -> onHeartbeat(from, heartbeat);
+                case LeaseMessage.Working report ->
+                        environment.tieBreak().onReport(from.node(), report);
+                case LeaseMessage.FullDevices(var full) -> leases.onFullDevices(from, full);
                 case LeaseMessage.HeartbeatReply answer -> {
                     leases.onAnswer(from, answer);
                     latencies.onHeartbeatReply(from, answer);
                 }
             }
+        }
+
+        private void onHeartbeat(ProcessId from, LeaseMessage.Heartbeat heartbeat) {
+            links.onHeartbeat(from.node(), heartbeat.unreachable());
+            int freePercent = devices.freePercent();
+            PeerTransport transport = environment.transport();
+            if (freePercent == 0 && environment.metadata().state().versions().active() >= 3) {
+                transport.send(
+                        Lane.LIVENESS, from.node(), new LeaseMessage.FullDevices(devices.full()));
+            }
+            leases.onHeartbeat(from, heartbeat, newestConfigIndex(), freePercent)
+                    .ifPresent(answer -> transport.send(Lane.LIVENESS, from.node(), answer));
         }
 
         @Override

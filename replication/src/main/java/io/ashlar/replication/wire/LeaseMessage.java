@@ -1,5 +1,7 @@
 package io.ashlar.replication.wire;
 
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
@@ -12,7 +14,7 @@ import java.util.List;
 /** A lease message between two processes, on the liveness lane. */
 public sealed interface LeaseMessage extends PeerMessage {
     int FIRST_TYPE = 0x0201;
-    int LAST_TYPE = 0x0202;
+    int LAST_TYPE = 0x0204;
 
     /**
      * A heartbeat, which requests a reply.
@@ -47,9 +49,8 @@ public sealed interface LeaseMessage extends PeerMessage {
             out.writeLong(sentNanos)
                     .writeBoolean(isolated)
                     .writeBoolean(leaving)
-                    .writeBoolean(wantsOut)
-                    .writeInt(unreachable.size());
-            unreachable.forEach(node -> out.writeShort(node.value()));
+                    .writeBoolean(wantsOut);
+            writeNodes(out, unreachable);
         }
     }
 
@@ -81,6 +82,78 @@ public sealed interface LeaseMessage extends PeerMessage {
             out.writeLong(incarnation).writeLong(sentNanos);
             out.writeLong(configIndex).writeByte(freePercent);
         }
+    }
+
+    /**
+     * A tie-breaker's report to the losing side.
+     *
+     * @param winners the nodes of the winning side that answer the sender, and are not isolated
+     */
+    record Working(List<NodeId> winners) implements LeaseMessage {
+        static final int TYPE = 0x0203;
+
+        public Working {
+            winners = List.copyOf(winners);
+        }
+
+        @Override
+        public int type() {
+            return TYPE;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(3).wire();
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            writeNodes(out, winners);
+        }
+    }
+
+    /**
+     * Precedes each reply that reports a device that is not writable.
+     *
+     * @param devices those that are not
+     */
+    record FullDevices(List<DeviceId> devices) implements LeaseMessage {
+        static final int TYPE = 0x0204;
+
+        public FullDevices {
+            devices = List.copyOf(devices);
+        }
+
+        @Override
+        public int type() {
+            return TYPE;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(3).wire();
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            out.writeInt(devices.size());
+            devices.forEach(device -> Wire.writeUuid(out, device.value()));
+        }
+
+        static FullDevices decode(ByteBuf in) {
+            List<DeviceId> devices = new ArrayList<>();
+            for (int i = Wire.readCount(in, Limits.DEVICES_PER_NODE_MAX, 2 * Long.BYTES);
+                    i > 0;
+                    i--) {
+                devices.add(new DeviceId(Wire.readUuid(in)));
+            }
+            return new FullDevices(devices);
+        }
+    }
+
+    private static void writeNodes(ByteBuf out, List<NodeId> nodes) {
+        out.writeInt(nodes.size());
+        nodes.forEach(node -> out.writeShort(node.value()));
     }
 
     private static List<NodeId> readNodes(ByteBuf in) {
@@ -115,6 +188,8 @@ public sealed interface LeaseMessage extends PeerMessage {
                             Wire.readLong(in),
                             Wire.readLong(in),
                             Math.min(100, Wire.readByte(in)));
+            case Working.TYPE -> new Working(readNodes(in));
+            case FullDevices.TYPE -> FullDevices.decode(in);
             default -> throw new WireFormatException("no lease message of type " + type);
         };
     }

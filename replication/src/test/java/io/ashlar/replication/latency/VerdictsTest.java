@@ -8,6 +8,7 @@ import io.ashlar.replication.wire.LatencyMessage.LatencyReport;
 import io.ashlar.replication.wire.LatencyMessage.PeerLatency;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -41,7 +42,7 @@ final class VerdictsTest {
             }
             reports.put(new NodeId(from), new LatencyReport(peers, List.of(), false, List.of()));
         }
-        return Comparison.of(reports);
+        return Comparison.of(reports, Map.of());
     }
 
     private static List<Comparison.Result> firstOfThreeTakes(long millis) {

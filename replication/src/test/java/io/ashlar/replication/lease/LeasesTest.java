@@ -138,8 +138,8 @@ class LeasesTest {
         leases.onAnswer(other, new HeartbeatReply(4, now, 5, 40));
         leases.onAnswer(third, new HeartbeatReply(4, now, 5, 0));
         assertThat(leases.freePercent()).isZero();
-        assertThat(leases.isWritable(other)).isTrue();
-        assertThat(leases.isWritable(third)).isFalse();
+        assertThat(leases.isWritable(other, _ -> true)).isTrue();
+        assertThat(leases.isWritable(third, _ -> true)).isFalse();
         now += 2 * SETTINGS.graceNanos();
         leases.onAnswer(other, new HeartbeatReply(4, now, 5, 40));
         assertThat(leases.freePercent()).isEqualTo(40);

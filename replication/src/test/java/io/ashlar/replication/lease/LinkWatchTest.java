@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Links.Link;
+import io.ashlar.metadata.state.Sides;
 import io.ashlar.replication.ReplicationSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ class LinkWatchTest {
         for (long end = now + seconds * SECOND; now < end; now += SETTINGS.heartbeatNanos()) {
             for (NodeId from : NODES) {
                 if (!down.contains(from)) {
-                    List<NodeId> unheard = watches.get(from).update(NODES);
+                    List<NodeId> unheard = watches.get(from).update(NODES, Sides.NONE);
                     for (NodeId to : NODES) {
                         if (!to.equals(from) && !cuts.contains(new Link(from, to))) {
                             watches.get(to).onHeartbeat(from, unheard);

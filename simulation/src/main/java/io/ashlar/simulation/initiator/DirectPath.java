@@ -166,7 +166,7 @@ public final class DirectPath implements HostPath {
 
     @Override
     public SortedMap<NodeId, PathState> paths(VolumeId volume) {
-        return service.paths(volume);
+        return service.paths(volume, "");
     }
 
     @Override

@@ -223,7 +223,7 @@ public final class IscsiPath implements HostPath, InitiatorConnection.Listener {
 
     @Override
     public SortedMap<NodeId, PathState> paths(VolumeId volume) {
-        return target.volumes().paths(volume);
+        return target.volumes().paths(volume, "");
     }
 
     @Override

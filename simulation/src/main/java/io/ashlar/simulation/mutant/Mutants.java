@@ -77,6 +77,7 @@ public final class Mutants {
         tests.put(FenceRules.Rule.DEAF_IS_SILENT, "DeafNodeTest");
         tests.put(PgRules.Rule.DEAF_IS_SILENT, "DeafNodeTest");
         tests.put(PgRules.Rule.DEAF_JUDGES_NOBODY, "DeafNodeTest");
+        tests.put(PgRules.Rule.TIE_BREAK, "LayoutsTest");
         tests.put(PgRules.Rule.SPLIT_STALE_REPLICAS, "SplitAfterMoveTest");
         tests.put(PgRules.Rule.NAMED_DEVICE, "MisplacedGroupTest");
         tests.put(PgRules.Rule.FLATTEN_NEWEST, "FrozenFlatteningTest");

@@ -148,6 +148,7 @@ final class JobFlaws {
                 state.mappingBook(),
                 state.projects(),
                 state.backups(),
-                state.mirrors());
+                state.mirrors(),
+                state.sites());
     }
 }

@@ -187,7 +187,7 @@ public final class SimControlLog {
     /**
      * The leader that has a majority now, after an election if need be; null while there is none.
      */
-    @Nullable NodeId leader() {
+    public @Nullable NodeId leader() {
         NodeId present = leader;
         if (present != null
                 && hasMajority(present)

@@ -12,15 +12,12 @@ import io.ashlar.simulation.Options;
 import io.ashlar.simulation.ReplicationProgram;
 import io.ashlar.simulation.SimulatedCluster;
 import io.ashlar.simulation.VolumeProgram;
-import io.ashlar.simulation.check.History;
-import io.ashlar.simulation.check.Operation;
 import io.ashlar.simulation.initiator.HostStyle;
 import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.rules.FenceRules;
 import java.util.List;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,13 +104,11 @@ final class BrokenLinkTest {
         cluster.log().handOver(linked);
         world.runFor(SimWorld.SECOND);
         for (int i = 0; i < 4; i++) {
-            long since = cluster.ledger().history().now();
-            world.runFor(SERVED);
-            assertThat(served(cluster.ledger().history(), since))
+            assertThat(Served.during(cluster, SERVED))
                     .as(
                             "seed %s, %s, %s copies, node %s leads: what is served in period %s",
                             seed, cut, copies, leader + 1, i)
-                    .containsAll(cluster.regions().stream().map(r -> chunk(r.register())).toList());
+                    .containsAll(Served.all(cluster));
         }
         if (copies == 3) {
             for (PgConfig group : cluster.log().newest().placementGroups().values()) {
@@ -126,26 +121,6 @@ final class BrokenLinkTest {
         cluster.convergence().await(LONG);
         cluster.convergence().quiesce(LONG);
         cluster.convergence().verifyEverything(LONG);
-    }
-
-    /** Volume and chunk: places of one chunk are led and owned by the same nodes. */
-    private static String chunk(String register) {
-        return register.substring(0, register.indexOf('@'));
-    }
-
-    private static TreeSet<String> served(History history, long since) {
-        TreeSet<String> served = new TreeSet<>();
-        history.registers()
-                .forEach((register, operations) -> {
-                    if (operations.stream().anyMatch(each -> isServed(each, since))) {
-                        served.add(chunk(register));
-                    }
-                });
-        return served;
-    }
-
-    private static boolean isServed(Operation operation, long since) {
-        return operation.begin() > since && operation.outcome() == Operation.Outcome.DONE;
     }
 
     /**

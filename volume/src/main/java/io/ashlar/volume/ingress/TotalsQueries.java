@@ -3,6 +3,7 @@ package io.ashlar.volume.ingress;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.volume.statistics.VolumeTotals;
 import io.ashlar.volume.wire.ToIngress;
 import io.ashlar.volume.wire.ToOwner;
@@ -44,7 +45,8 @@ final class TotalsQueries {
         long id = context.numbers().next();
         Query query = new Query(done);
         open.put(id, query);
-        for (NodeId node : context.metadata().state().nodes().keySet()) {
+        for (NodeRecord server : context.metadata().state().servers()) {
+            NodeId node = server.id();
             if (context.post().send(node, new ToOwner.Count(id, volume))) {
                 query.awaited.add(node);
             }

@@ -285,7 +285,7 @@ public final class Owner {
             problem = MoveResult.Code.IN_PROGRESS;
         } else if (node == null) {
             problem = MoveResult.Code.NO_SUCH_NODE;
-        } else if (node.adminState() != NodeRecord.AdminState.ACTIVE) {
+        } else if (!node.takesVolumes()) {
             problem = MoveResult.Code.NOT_ACTIVE;
         } else if (!context.isHeard().test(node.process())) {
             problem = MoveResult.Code.SILENT;
@@ -378,8 +378,6 @@ public final class Owner {
 
     private boolean isFit(ControlState view, NodeId id) {
         NodeRecord node = view.nodes().get(id);
-        return node != null
-                && node.adminState() == NodeRecord.AdminState.ACTIVE
-                && context.isHeard().test(node.process());
+        return node != null && node.takesVolumes() && context.isHeard().test(node.process());
     }
 }

@@ -57,7 +57,7 @@ final class ResetPropagation {
     void broadcast(PendingControl control, Reset reset, Runnable done) {
         PendingReset fresh = new PendingReset(++count, done);
         SortedSet<ProcessId> all = new TreeSet<>();
-        context.metadata().state().nodes().values().forEach(node -> all.add(node.process()));
+        context.metadata().state().servers().forEach(node -> all.add(node.process()));
         unconfirmed.retainAll(all);
         for (ProcessId process : all) {
             (context.isHeard().test(process) ? fresh.awaited : unconfirmed).add(process);

@@ -7,6 +7,7 @@ import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.Notice;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.AssociationId;
@@ -16,6 +17,8 @@ import io.ashlar.volume.VolumeInfo;
 import io.ashlar.volume.ingress.Ingress;
 import io.ashlar.volume.rules.Visibility;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -30,10 +33,36 @@ public final class ChangeWatch {
     private final ProcessId self;
     private final LoopShare share;
     private final Ingress ingress;
-    private SortedMap<VolumeId, SortedMap<NodeId, PathState>> paths = new TreeMap<>();
+
     private @Nullable ControlState lastView;
     private SortedSet<NodeId> alive = Collections.emptySortedSet();
     private boolean wasInTouch;
+
+    /** The path states in one view, computed on demand. */
+    private final class PathStates {
+        private record Key(VolumeId volume, String site) {}
+
+        private final ControlState view;
+        private final SortedSet<NodeId> nodes;
+        private final boolean isInTouch;
+        private final Map<Key, SortedMap<NodeId, PathState>> known = new HashMap<>();
+
+        PathStates(ControlState view, SortedSet<NodeId> nodes, boolean isInTouch) {
+            this.view = view;
+            this.nodes = nodes;
+            this.isInTouch = isInTouch;
+        }
+
+        /** Null if the view lacks the volume. */
+        @Nullable SortedMap<NodeId, PathState> of(VolumeId id, String host) {
+            VolumeRecord volume = view.volumes().get(id);
+            return volume == null
+                    ? null
+                    : known.computeIfAbsent(
+                            new Key(id, Topology.siteOfHost(view, host)),
+                            key -> Paths.of(volume, key.site, view, self, nodes, isInTouch));
+        }
+    }
 
     public ChangeWatch(ProcessId self, LoopShare share, Ingress ingress) {
         this.self = self;
@@ -54,16 +83,12 @@ public final class ChangeWatch {
                 && isInTouch == wasInTouch) {
             return;
         }
+        PathStates paths = new PathStates(view, nowAlive, isInTouch);
+        PathStates formerPaths =
+                lastView == null ? paths : new PathStates(former, alive, wasInTouch);
         lastView = view;
         alive = nowAlive;
         wasInTouch = isInTouch;
-        SortedMap<VolumeId, SortedMap<NodeId, PathState>> formerPaths = paths;
-        paths = new TreeMap<>();
-        for (VolumeRecord volume : view.volumes().values()) {
-            if (share.has(volume.id())) {
-                paths.put(volume.id(), Paths.of(volume, view, self, alive, isInTouch));
-            }
-        }
         SortedMap<String, SortedMap<Integer, VolumeInfo>> before = new TreeMap<>();
         SortedMap<String, SortedMap<Integer, VolumeInfo>> now = new TreeMap<>();
         boolean hasOtherCapacity = share.isFirst() && deviceBytes(former) != deviceBytes(view);
@@ -76,7 +101,7 @@ public final class ChangeWatch {
                     now.getOrDefault(host, new TreeMap<>()),
                     events);
             notifyReservations(former, view, id, now.getOrDefault(host, new TreeMap<>()), events);
-            notifyPaths(formerPaths, now.getOrDefault(host, new TreeMap<>()), events);
+            notifyPaths(formerPaths, paths, host, now.getOrDefault(host, new TreeMap<>()), events);
             if (hasOtherCapacity) {
                 events.accept(new AssociationEvent.TotalCapacityChanged());
             }
@@ -174,12 +199,14 @@ public final class ChangeWatch {
     }
 
     private void notifyPaths(
-            SortedMap<VolumeId, SortedMap<NodeId, PathState>> former,
+            PathStates former,
+            PathStates paths,
+            String host,
             SortedMap<Integer, VolumeInfo> volumes,
             Consumer<AssociationEvent> events) {
         for (VolumeInfo volume : volumes.values()) {
-            SortedMap<NodeId, PathState> before = former.get(volume.id());
-            if (before != null && !before.equals(paths.get(volume.id()))) {
+            SortedMap<NodeId, PathState> before = former.of(volume.id(), host);
+            if (before != null && !before.equals(paths.of(volume.id(), host))) {
                 events.accept(new AssociationEvent.PathsChanged(volume.id()));
             }
         }

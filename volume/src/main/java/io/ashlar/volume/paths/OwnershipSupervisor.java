@@ -10,9 +10,11 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.VolumeSettings;
+import java.util.Comparator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -165,8 +167,8 @@ public final class OwnershipSupervisor {
     }
 
     /**
-     * Chooses the healthy node least affected by broken links, then the one with the fewest
-     * volumes, then the previous owner's node.
+     * Chooses the healthy node least affected by broken links, then one in the volume's site, then
+     * the one with the fewest volumes, then the previous owner's node.
      */
     private @Nullable NodeRecord successor(
             VolumeRecord volume,
@@ -174,19 +176,23 @@ public final class OwnershipSupervisor {
             Hindrances hindrances,
             SortedMap<NodeId, Integer> load) {
         NodeRecord best = null;
+        String home = Topology.homeOf(view, volume);
+        // When a site fails, its other nodes reach their timeouts just after the owner.
+        Comparator<NodeRecord> order =
+                Comparator.comparing((NodeRecord node) ->
+                                !liveness.isHeard(node.process(), silenceMaxNanos / 2))
+                        .thenComparingInt(node -> hindrances.of(node.id(), volume.pool()));
         for (NodeRecord node : view.nodes().values()) {
-            if (node.adminState() != NodeRecord.AdminState.ACTIVE
+            if (!node.takesVolumes()
                     || node.process().equals(volume.owner())
                     || !liveness.isHeard(node.process(), silenceMaxNanos)
                     || lostSinceNanos.containsKey(node.id())) {
                 continue;
             }
-            int fewer =
-                    best == null
-                            ? -1
-                            : hindrances.of(node.id(), volume.pool())
-                                    - hindrances.of(best.id(), volume.pool());
-            if (best == null || fewer < 0 || (fewer == 0 && isBetter(node, best, load, volume))) {
+            int fewer = best == null ? -1 : order.compare(node, best);
+            if (best == null
+                    || fewer < 0
+                    || (fewer == 0 && isBetter(node, best, home, load, volume))) {
                 best = node;
             }
         }
@@ -196,8 +202,12 @@ public final class OwnershipSupervisor {
     private static boolean isBetter(
             NodeRecord node,
             NodeRecord best,
+            String home,
             SortedMap<NodeId, Integer> load,
             VolumeRecord volume) {
+        if (node.isIn(home) != best.isIn(home)) {
+            return node.isIn(home);
+        }
         int loadOfNode = load.getOrDefault(node.id(), 0);
         int loadOfBest = load.getOrDefault(best.id(), 0);
         if (loadOfNode != loadOfBest) {

@@ -14,12 +14,14 @@ import io.ashlar.common.crypt.NvmeKeys;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ControllerRanges;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.MessageFamily;
@@ -582,8 +584,9 @@ public final class VolumeNode {
             VolumeRecord found = view.volumes().get(volume);
             Pool pool = found == null ? null : view.pools().get(found.pool());
             long bytes = 0;
-            for (NodeRecord node : view.nodes().values()) {
-                for (long device : node.deviceBytes().values()) {
+            PoolLayout layout = pool == null ? PoolLayout.ANY : pool.layout();
+            for (NodeRecord node : view.servers()) {
+                for (long device : layout.forReplicas(node).deviceBytes().values()) {
                     bytes += device;
                 }
             }
@@ -645,12 +648,18 @@ public final class VolumeNode {
         }
 
         @Override
-        public SortedMap<NodeId, PathState> paths(VolumeId volume) {
+        public SortedMap<NodeId, PathState> paths(VolumeId volume, String host) {
             ControlState view = metadata.state();
             VolumeRecord found = view.volumes().get(volume);
             return found == null
                     ? Collections.unmodifiableSortedMap(new TreeMap<>())
-                    : Paths.of(found, view, self, liveness.alive(), metadata.isInTouch());
+                    : Paths.of(
+                            found,
+                            Topology.siteOfHost(view, host),
+                            view,
+                            self,
+                            liveness.alive(),
+                            metadata.isInTouch());
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.ashlar.chunkstore.rocks.db;
 
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.NoSpace;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
@@ -180,7 +181,7 @@ public final class RocksStore implements AutoCloseable {
     }
 
     private static long manifestStepBytes(DeviceConfig config) {
-        long free = config.directory().toFile().getUsableSpace();
+        long free = IndexLink.directory(config.directory()).toFile().getUsableSpace();
         return Math.clamp(free / 16, MANIFEST_STEP_BYTES_MIN, MANIFEST_STEP_BYTES_MAX);
     }
 

@@ -1,6 +1,7 @@
 package io.ashlar.chunkstore.rocks.space;
 
 import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.PreallocatedFile;
 import java.io.IOException;
 
@@ -31,7 +32,7 @@ public final class ReserveFile {
     private final long foundForOpen;
 
     public ReserveFile(DeviceConfig config) throws IOException {
-        this.file = new PreallocatedFile(config.directory().resolve(FILE));
+        this.file = new PreallocatedFile(IndexLink.directory(config.directory()).resolve(FILE));
         this.target = Math.min(config.reserveBytes() / RESERVE_PART, BYTES_MAX);
         this.keptForOpen = Math.min(KEPT_FOR_OPEN_BYTES, target / 2);
         this.foundForOpen = Math.min(keptForOpen, file.bytes());
@@ -46,8 +47,8 @@ public final class ReserveFile {
      * start used is reclaimed from any free space, so that restarts do not exhaust it.
      */
     public void refill(SpaceGauge gauge) throws IOException {
-        long takenBack = Math.min(foundForOpen, bytes() + gauge.space().fileSystem().freeBytes());
-        file.growTo(Math.max(takenBack, Math.min(target, bytes() + gauge.growableBytes())));
+        long takenBack = Math.min(foundForOpen, bytes() + gauge.indexFileSystemFreeBytes());
+        file.growTo(Math.max(takenBack, Math.min(target, bytes() + gauge.reserveGrowableBytes())));
     }
 
     /** Releases enough to open RocksDB once; false if nothing is left. */

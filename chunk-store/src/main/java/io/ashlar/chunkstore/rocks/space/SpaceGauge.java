@@ -1,6 +1,7 @@
 package io.ashlar.chunkstore.rocks.space;
 
 import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.IndexLink;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.common.Clock;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures free space and divides it between payloads and the index. Free pages inside the payload
@@ -19,6 +21,8 @@ import java.util.function.Supplier;
  *   <li>RocksDB uses the file system's free space. Compressed blocks go there only while the whole
  *       reserve and the index's share stay free; otherwise they are stored uncompressed in pages.
  * </ul>
+ *
+ * <p>An index on another disk has that file system's free space, and gets no compressed blocks.
  *
  * <p>The device is writable while both budgets have free space. Queries are cheap: the measurement
  * is repeated when it is old or much was written since. Thread-safe.
@@ -58,7 +62,7 @@ public final class SpaceGauge implements PayloadStore.SpaceCheck {
      * @param capacity the part that the device uses or could get
      * @param used the device's usage
      * @param growth how much its files may grow, within the limit
-     * @param diskFree the file system's free space after flushing the memtables
+     * @param diskFree the free space of the index's file system after flushing the memtables
      */
     private record Measured(
             long atNanos,
@@ -71,6 +75,10 @@ public final class SpaceGauge implements PayloadStore.SpaceCheck {
             Space.FileSystem fileSystem) {}
 
     private final FileStore fileStore;
+
+    /** Null if the index is on the payloads' disk. */
+    private final @Nullable FileStore indexStore;
+
     private final Clock clock;
     private final long ageNanosMax;
     private final long capacityMax;
@@ -91,6 +99,10 @@ public final class SpaceGauge implements PayloadStore.SpaceCheck {
 
     public SpaceGauge(DeviceConfig config, Supplier<Usage> usage) throws IOException {
         this.fileStore = Files.getFileStore(config.directory());
+        this.indexStore =
+                IndexLink.exists(config.directory())
+                        ? Files.getFileStore(IndexLink.directory(config.directory()))
+                        : null;
         this.clock = config.clock();
         this.ageNanosMax = config.tickNanos();
         this.capacityMax = Math.min(config.capacityBytes(), PayloadStore.BYTES_MAX);
@@ -106,16 +118,20 @@ public final class SpaceGauge implements PayloadStore.SpaceCheck {
         Space.FileSystem fileSystem =
                 new Space.FileSystem(total - fileStore.getUnallocatedSpace(), free);
         long size = Math.min(capacityMax, total);
-        long files = now.indexFiles + now.memtables + now.payloadFile;
-        long diskFree = free - now.memtables;
+        Usage here = indexStore == null ? now : new Usage(0, 0, now.payloadFile, now.freePages, 0);
+        long files = here.indexFiles + here.memtables + here.payloadFile;
+        long diskFree = free - here.memtables;
+        long indexDiskFree =
+                indexStore == null ? diskFree : indexStore.getUsableSpace() - now.memtables;
         // The file system may be shared with others and be the tighter limit.
         long belowLimit = capacityMax >= total ? Long.MAX_VALUE : capacityMax - files;
         long growth = Math.min(diskFree, belowLimit);
         // Space used by others, or reserved for root, is neither used nor available.
         long used = Math.clamp(files - now.freePages, 0, size);
-        long available = Math.min(diskFree + now.reserveFile, belowLimit) + now.freePages;
+        long available = Math.min(diskFree + here.reserveFile, belowLimit) + now.freePages;
         long capacity = Math.clamp(used + available, used, size);
-        return new Measured(clock.nanos(), size, capacity, used, growth, diskFree, now, fileSystem);
+        return new Measured(
+                clock.nanos(), size, capacity, used, growth, indexDiskFree, now, fileSystem);
     }
 
     /** Whether the measurement should be repeated. */
@@ -157,9 +173,13 @@ public final class SpaceGauge implements PayloadStore.SpaceCheck {
         return growableBytes() > (measured.usage.payloadFile + grownSince) / SCARCE_PART;
     }
 
-    /** Returns how much the payload file and the reserve file may still grow. */
+    /** Returns how much the payload file may still grow. */
     synchronized long growableBytes() {
-        return indexFreeBytes() - indexShare() - reserve / 2;
+        return growthLeft() - indexShare() - reserve / 2;
+    }
+
+    private long growthLeft() {
+        return measured.growth - grownSince - compressedSince;
     }
 
     /**
@@ -175,12 +195,22 @@ public final class SpaceGauge implements PayloadStore.SpaceCheck {
 
     /** Returns how much RocksDB's files may still grow. */
     synchronized long indexFreeBytes() {
-        return measured.growth - grownSince - compressedSince;
+        return indexStore == null ? growthLeft() : diskFreeBytes();
+    }
+
+    /** Returns how much the reserve file may still grow. */
+    synchronized long reserveGrowableBytes() {
+        return indexStore == null ? growableBytes() : diskFreeBytes() - reserve / 2;
+    }
+
+    /** As last measured. */
+    synchronized long indexFileSystemFreeBytes() {
+        return measured.diskFree + measured.usage.memtables;
     }
 
     /** Like {@link #indexFreeBytes}, but ignoring the configured limit, for short-lived files. */
     synchronized long diskFreeBytes() {
-        return measured.diskFree - grownSince - compressedSince;
+        return measured.diskFree - (indexStore == null ? grownSince : 0) - compressedSince;
     }
 
     private long indexShare() {
@@ -189,7 +219,11 @@ public final class SpaceGauge implements PayloadStore.SpaceCheck {
 
     /** Whether RocksDB has space for this many bytes of compressed blocks. */
     public synchronized boolean hasSpaceForCompressed(long bytes) {
-        return !isIndexStalled && indexFreeBytes() - bytes >= indexShare() + reserve;
+        return indexStore == null && leavesReserve(bytes);
+    }
+
+    private boolean leavesReserve(long bytes) {
+        return !isIndexStalled && growthLeft() - bytes >= indexShare() + reserve;
     }
 
     private boolean hasIndexSpace(long bytes) {
@@ -212,7 +246,8 @@ public final class SpaceGauge implements PayloadStore.SpaceCheck {
     /** Whether space is low, so that deleted data should be reclaimed soon. */
     public synchronized boolean isSpaceLow() {
         return free() < Math.max(measured.size / SCARCE_PART, 2 * reserve)
-                || !hasSpaceForCompressed(0);
+                || !leavesReserve(0)
+                || !hasIndexSpace(reserve);
     }
 
     private long free() {

@@ -144,7 +144,7 @@ public final class SpaceKeeper {
         if (store.isFlushRunning() || failure.isSet()) {
             return;
         }
-        long free = gauge.space().fileSystem().freeBytes();
+        long free = gauge.indexFileSystemFreeBytes();
         long missing = -gauge.diskFreeBytes();
         boolean hasMoreSpace = reserve.releaseForFlush(missing) || free > freeAtRetry;
         if (hasMoreSpace || ++ticksSinceRetry >= BLIND_RETRY_TICKS) {

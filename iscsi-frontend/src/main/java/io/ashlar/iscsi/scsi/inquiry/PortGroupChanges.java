@@ -51,7 +51,7 @@ public final class PortGroupChanges {
             task.check(Sense.PARAMETER_LIST_LENGTH);
             return;
         }
-        SortedMap<NodeId, PathState> paths = nexus.volumes().paths(unit.volume().id());
+        SortedMap<NodeId, PathState> paths = nexus.paths(unit.volume().id());
         SortedMap<NodeId, Integer> wanted = wanted(list, paths);
         NodeId target = wanted == null ? null : optimized(wanted, paths);
         if (target == null) {

@@ -42,7 +42,7 @@ public final class PortGroups {
             task.check(Sense.INVALID_FIELD_IN_CDB);
             return;
         }
-        SortedMap<NodeId, PathState> paths = nexus.volumes().paths(unit.volume().id());
+        SortedMap<NodeId, PathState> paths = nexus.paths(unit.volume().id());
         int header = format == EXTENDED ? 8 : 4;
         byte[] data = new byte[header + paths.size() * DESCRIPTOR_BYTES];
         Cdb.put32(data, 0, data.length - 4L);

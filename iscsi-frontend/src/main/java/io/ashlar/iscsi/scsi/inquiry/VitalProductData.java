@@ -168,7 +168,7 @@ final class VitalProductData {
     /** SPC-4 section 7.8.14: one port for each node, which are those of its port groups. */
     private static byte[] scsiPorts(ITNexus nexus, LogicalUnit unit) {
         ByteArrayOutputStream page = new ByteArrayOutputStream();
-        for (NodeId node : nexus.volumes().paths(unit.volume().id()).keySet()) {
+        for (NodeId node : nexus.paths(unit.volume().id()).keySet()) {
             ByteArrayOutputStream port = new ByteArrayOutputStream();
             designator(port, UTF8, PORT | TYPE_NAME_STRING, portName(nexus, node.value()));
             byte[] header = new byte[PORT_HEADER_BYTES];

@@ -1,10 +1,13 @@
 package io.ashlar.iscsi.scsi.task;
 
+import io.ashlar.common.NodeId;
+import io.ashlar.common.VolumeId;
 import io.ashlar.common.WallClock;
 import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
+import io.ashlar.volume.PathState;
 import io.ashlar.volume.VolumeService;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -33,4 +36,7 @@ public interface ITNexus {
 
     /** Submits an I/O. An error completes the task. */
     void submit(ScsiTask task, IoRequest request, Consumer<IoResult.Done> done);
+
+    /** The states of a volume's paths for this host, by node. */
+    SortedMap<NodeId, PathState> paths(VolumeId volume);
 }

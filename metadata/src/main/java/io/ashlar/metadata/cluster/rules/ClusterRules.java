@@ -1,6 +1,9 @@
 package io.ashlar.metadata.cluster.rules;
 
+import static io.ashlar.metadata.cluster.rules.LayoutRules.keepingLayouts;
+
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.volumes.rules.QosRules;
@@ -17,23 +20,33 @@ public final class ClusterRules {
             case ClusterCommand.FinalizeUpgrade c -> UpgradeRules.finalizeUpgrade(step, c);
             case ClusterCommand.SetAdminState c -> NodeRules.setAdminState(step, c);
             case ClusterCommand.ReplaceNode c -> NodeRules.replace(step, c);
-            case ClusterCommand.SetNode c -> NodeRules.set(step, c);
+            case ClusterCommand.SetNode c -> keepingLayouts(step, NodeRules.set(step, c));
             case ClusterCommand.ReturnNode c -> NodeRules.returnNode(step, c);
-            case ClusterCommand.RemoveNode c -> NodeRules.remove(step, c);
-            case ClusterCommand.SetVoters c -> NodeRules.setVoters(step, c);
-            case ClusterCommand.CreatePool c -> PoolRules.create(step, c);
+            case ClusterCommand.RemoveNode c -> keepingLayouts(step, NodeRules.remove(step, c));
+            case ClusterCommand.SetVoters c -> keepingLayouts(step, NodeRules.setVoters(step, c));
+            case ClusterCommand.CreatePool c -> PoolRules.create(step, c, PoolLayout.ANY);
+            case ClusterCommand.CreatePoolWithLayout c ->
+                    keepingLayouts(step, PoolRules.create(step, c.create(), c.layout()));
+            case ClusterCommand.SetLayout c -> keepingLayouts(step, LayoutRules.setLayout(step, c));
+            case ClusterCommand.DescribeNode c -> LayoutRules.describe(step, c);
+            case ClusterCommand.SetNodeSite c -> keepingLayouts(step, LayoutRules.setSite(step, c));
+            case ClusterCommand.SetDeviceClass c ->
+                    keepingLayouts(step, LayoutRules.setClass(step, c));
+            case ClusterCommand.PreferSite c -> LayoutRules.prefer(step, c);
             case ClusterCommand.CompressPool c -> PoolRules.compress(step, c);
             case ClusterCommand.SplitPool c -> SplitRules.split(step, c);
-            case ClusterCommand.SetReplicas c -> ReplicaCountRules.set(step, c);
+            case ClusterCommand.SetReplicas c ->
+                    keepingLayouts(step, ReplicaCountRules.set(step, c));
             case ClusterCommand.RaiseInSyncMin c -> ReplicaCountRules.raiseMinimum(step, c);
-            case ClusterCommand.SetCoding c -> CodingRules.set(step, c);
+            case ClusterCommand.SetCoding c -> keepingLayouts(step, CodingRules.set(step, c));
             case ClusterCommand.PlaceFragments c -> CodingRules.place(step, c);
             case ClusterCommand.ReportStripes c -> CodingRules.report(step, c);
             case ClusterCommand.DeletePool c -> PoolRules.delete(step, c);
             case ClusterCommand.ReconfigureGroup c -> GroupRules.reconfigure(step, c);
             case ClusterCommand.MoveReplica c -> GroupRules.moveReplica(step, c);
             case ClusterCommand.NoteScrubs c -> GroupRules.noteScrubs(step, c);
-            case ClusterCommand.DrainDevice c -> NodeRules.drainDevice(step, c);
+            case ClusterCommand.DrainDevice c ->
+                    keepingLayouts(step, NodeRules.drainDevice(step, c));
             case ClusterCommand.SetRdmaPortals c -> NodeRules.setRdmaPortals(step, c);
             case ClusterCommand.RetargetGroup c -> PoolRules.retarget(step, c);
             case ClusterCommand.LimitPool c -> QosRules.limitPool(step, c);

@@ -7,6 +7,7 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Refusals;
 import io.ashlar.metadata.rules.Result;
@@ -44,13 +45,19 @@ final class CodingRules {
             }
             layout =
                     FragmentLayout.of(
-                            state.nodes().values(),
+                            pool.layout().forFragments(state.servers()),
                             node -> node.adminState() == NodeRecord.AdminState.DRAINING);
             if (layout.openDomains() < code.width()) {
                 return step.rejected(
                         Reason.INVALID,
-                        "code %s needs %s failure domains with active nodes, and there are %s; add nodes, or choose a narrower code"
-                                .formatted(code, code.width(), layout.openDomains()));
+                        "code %s needs %s failure domains with active nodes%s, and there are %s; add nodes, or choose a narrower code"
+                                .formatted(
+                                        code,
+                                        code.width(),
+                                        pool.layout().equals(PoolLayout.ANY)
+                                                ? ""
+                                                : " and devices for this pool",
+                                        layout.openDomains()));
             }
         }
         return applied(

@@ -68,6 +68,12 @@ final class NodeRules {
             return step.rejected(
                     Reason.INVALID, node.id() + ": " + noDomain(node.configuredDomain()));
         }
+        if (known != null && known.isWitness() != node.isWitness()) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "%s is registered as a %s, and cannot change that; correct 'witness' in its configuration, or join with a new id"
+                            .formatted(node.id(), known.isWitness() ? "witness" : "server"));
+        }
         Optional<String> problem = addressProblem(node);
         if (problem.isPresent()) {
             return step.rejected(Reason.INVALID, problem.get());
@@ -116,6 +122,7 @@ final class NodeRules {
                         known == null
                                 ? node
                                 : node.with(known.adminState(), known.settings())
+                                        .with(known.traits())
                                         .withControllerRange(known.controllerRange())
                                         .withRdmaPortals(known.addresses().nvmeRdmaPortals())));
     }
@@ -222,9 +229,7 @@ final class NodeRules {
         if (!domain.isEmpty() && !Names.isName(domain)) {
             return step.rejected(Reason.INVALID, node.id() + ": " + noDomain(domain));
         }
-        NodeRecord.Settings settings =
-                new NodeRecord.Settings(
-                        weight, domain, node.settings().heir(), node.settings().drainingDevices());
+        NodeRecord.Settings settings = node.settings().withWeightAndDomain(weight, domain);
         return step.applied(step.state().withNode(node.with(node.adminState(), settings)));
     }
 
@@ -235,10 +240,7 @@ final class NodeRules {
             return noNode(step, command.node());
         }
         if (!node.devices().contains(command.device())) {
-            return step.rejected(
-                    Reason.NOT_FOUND,
-                    "%s has no working device %s; 'ashlar node show' lists its devices"
-                            .formatted(node.id(), command.device()));
+            return noDevice(step, node.id(), command.device());
         }
         TreeSet<DeviceId> draining = new TreeSet<>(node.settings().drainingDevices());
         draining.retainAll(node.devices());
@@ -277,7 +279,14 @@ final class NodeRules {
         return "failure domain " + Names.quoted(label) + " is not a valid name; " + Names.NAME_RULE;
     }
 
-    private static Result noNode(Step step, NodeId node) {
+    static Result noDevice(Step step, NodeId node, DeviceId device) {
+        return step.rejected(
+                Reason.NOT_FOUND,
+                "%s has no working device %s; 'ashlar node show' lists its devices"
+                        .formatted(node, device));
+    }
+
+    static Result noNode(Step step, NodeId node) {
         return step.rejected(
                 Reason.NOT_FOUND,
                 "there is no " + node + "; list the nodes and correct the id, or start it first");
@@ -336,6 +345,9 @@ final class NodeRules {
                             + " portals for a protocol; correct its addresses");
         }
         List<String> all = new ArrayList<>(addresses.iscsiPortals());
+        if (all.isEmpty() && !node.isWitness()) {
+            all.add(addresses.iscsi());
+        }
         all.addAll(
                 List.of(addresses.data(), addresses.liveness(), addresses.raft(), addresses.api()));
         all.addAll(addresses.nvmePortals());

@@ -9,6 +9,7 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.model.Outcome.Reason;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class PoolRules {
     private PoolRules() {}
 
-    static Result create(Step step, ClusterCommand.CreatePool command) {
+    static Result create(Step step, ClusterCommand.CreatePool command, PoolLayout layout) {
         ControlState state = step.state();
         String name = command.name();
         if (!state.isInitialized()) {
@@ -94,7 +95,7 @@ final class PoolRules {
                     targetsProblem(
                             state, targets, targets, command.inSyncMin(), command.replicas());
             if (problem == null) {
-                problem = newTargetProblem(state, targets);
+                problem = newTargetProblem(state, targets, layout);
             }
             if (problem == null && !targets.contains(placement.primary())) {
                 problem = "primary " + placement.primary() + " is not one of its targets";
@@ -119,7 +120,7 @@ final class PoolRules {
                                 node,
                                 record.incarnation(),
                                 record.bootId(),
-                                devices.leastUsed(record)));
+                                devices.leastUsed(layout.forReplicas(record))));
             }
             groups.add(
                     new PgConfig(
@@ -141,7 +142,7 @@ final class PoolRules {
                         command.replicas(),
                         command.inSyncMin(),
                         command.compression());
-        return step.applied(state.withPool(pool, groups), id);
+        return step.applied(state.withPool(pool.with(layout), groups), id);
     }
 
     static Result compress(Step step, ClusterCommand.CompressPool command) {
@@ -219,7 +220,7 @@ final class PoolRules {
         added.removeAll(group.targets());
         String problem = targetsProblem(state, targets, added, 1, pool.replicas());
         if (problem == null) {
-            problem = newTargetProblem(state, added);
+            problem = newTargetProblem(state, added, pool.layout());
         }
         if (problem == null && !targets.contains(command.wanted().primary())) {
             problem = "primary " + command.wanted().primary() + " is not one of its targets";
@@ -273,11 +274,14 @@ final class PoolRules {
         return null;
     }
 
-    private static @Nullable String newTargetProblem(ControlState state, SortedSet<NodeId> added) {
+    private static @Nullable String newTargetProblem(
+            ControlState state, SortedSet<NodeId> added, PoolLayout layout) {
         for (NodeId target : added) {
             NodeRecord node = node(state, target);
-            if (node.devices().isEmpty()) {
-                return target + " has no data device";
+            if (!layout.accepts(node)) {
+                return target
+                        + " has no data device"
+                        + (layout.limitsReplicas() ? " for this pool" : "");
             }
             if (node.adminState() != NodeRecord.AdminState.ACTIVE) {
                 return target + " is cordoned";

@@ -15,6 +15,7 @@ import io.ashlar.metadata.rules.Refusals;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.volumes.VolumeTotals.Sum;
 import java.util.BitSet;
@@ -55,6 +56,7 @@ public final class HostRules {
             case HostCommand.UnmapVolumeFromGroup c -> HostGroupRules.unmap(step, c);
             case HostCommand.MapWithMode c -> MappingRules.map(step, c);
             case HostCommand.FenceHost c -> MappingRules.fence(step, c);
+            case HostCommand.SetHostSite c -> setSite(step, c);
             case HostCommand.KeepMappings c -> MappingRules.keepMappings(step, c);
         };
     }
@@ -481,5 +483,17 @@ public final class HostRules {
     public static Result unknownHost(Step step, String host) {
         return step.rejected(
                 Reason.NOT_FOUND, "host " + Names.quoted(host) + " is not known; create it first");
+    }
+
+    private static Result setSite(Step step, HostCommand.SetHostSite command) {
+        ControlState state = step.state();
+        if (!state.hosts().containsKey(command.host())) {
+            return unknownHost(step, command.host());
+        }
+        if (!command.site().isEmpty() && !Topology.sites(state).contains(command.site())) {
+            return Refusals.noSite(step, command.site());
+        }
+        return step.applied(
+                state.withSites(state.sites().withHost(command.host(), command.site())));
     }
 }

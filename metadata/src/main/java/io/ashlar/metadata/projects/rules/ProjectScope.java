@@ -99,6 +99,7 @@ final class ProjectScope {
                 state.placementGroups(),
                 state.qos().pools(),
                 state.settings(),
+                state.sites().preferred(),
                 state.jobs().scrubs(),
                 state.administration(),
                 state.versions(),

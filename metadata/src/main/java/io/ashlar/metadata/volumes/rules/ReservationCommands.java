@@ -1,6 +1,5 @@
 package io.ashlar.metadata.volumes.rules;
 
-import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.LegacyReservation;
 import io.ashlar.common.reservation.ReservationChange;
@@ -38,7 +37,8 @@ final class ReservationCommands {
         if (volume.accessEpoch() != command.expectedAccessEpoch()) {
             return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
         }
-        List<Integer> targetPorts = state.nodes().keySet().stream().map(NodeId::value).toList();
+        List<Integer> targetPorts =
+                state.servers().stream().map(node -> node.id().value()).toList();
         ReservationTable before = withoutEndedSession(state, volume.reservations());
         ReservationTable.Result result = before.apply(command.change(), targetPorts);
         ReservationTable after = result.table();

@@ -185,6 +185,9 @@ public final class VolumeRules {
         if (!state.isRegistered(owner)) {
             return notRegistered(step, name, owner);
         }
+        if (state.isWitness(owner.node())) {
+            return onWitness(step, name, owner);
+        }
         NodeRecord node = state.nodes().get(owner.node());
         if (node != null && node.adminState() != NodeRecord.AdminState.ACTIVE) {
             return step.rejected(
@@ -405,6 +408,9 @@ public final class VolumeRules {
         if (!step.state().isRegistered(command.owner())) {
             return notRegistered(step, volume.name(), command.owner());
         }
+        if (step.state().isWitness(command.owner().node())) {
+            return onWitness(step, volume.name(), command.owner());
+        }
         return step.applied(
                 step.state().withVolume(volume.ownedBy(command.owner(), false, step.index())),
                 volume.accessEpoch() + 1);
@@ -424,7 +430,7 @@ public final class VolumeRules {
             return notRegistered(step, volume.name(), heir);
         }
         NodeRecord node = step.state().nodes().get(heir.node());
-        if (node == null || node.adminState() != NodeRecord.AdminState.ACTIVE) {
+        if (node == null || !node.takesVolumes()) {
             return step.rejected(
                     Reason.STALE,
                     "volume "
@@ -512,5 +518,11 @@ public final class VolumeRules {
                         + owner
                         + " is not the registered process of its node; register it, or choose"
                         + " another owner");
+    }
+
+    private static Result onWitness(Step step, String volume, ProcessId owner) {
+        return step.rejected(
+                Reason.INVALID,
+                "volume " + volume + ": " + owner.node() + " is a witness; choose another owner");
     }
 }

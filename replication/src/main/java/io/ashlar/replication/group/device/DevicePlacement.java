@@ -113,7 +113,7 @@ public final class DevicePlacement {
 
     /**
      * Chooses a working device for a group. It prefers the device in the configuration, then one
-     * that has data of the group, then the least loaded one.
+     * that has data of the group, then the least loaded one of the pool's class.
      *
      * @param member this node's membership, if any
      */
@@ -125,12 +125,19 @@ public final class DevicePlacement {
                 .filter(device -> member != null && member.device().equals(device.id()))
                 .findFirst()
                 .or(() -> working.stream().filter(holders(pg)::contains).findFirst())
-                .or(() -> leastLoaded(working, state.nodes().get(self)));
+                .or(() -> leastLoaded(pg, working, state));
     }
 
-    /** Chooses a writable device for a group whose device is full. */
-    Optional<ChunkDevice> insteadOfFull(PgId pg, ChunkDevice full, ControlState state) {
-        return chooseInsteadOf(pg, full, _ -> true, state);
+    /** Whether a device has the class that a group's pool asks for, if any. */
+    boolean isOfClass(PgId pg, ChunkDevice device, ControlState state) {
+        Pool pool = state.pools().get(pg.pool());
+        NodeRecord node = state.nodes().get(self);
+        return pool == null || node == null || pool.layout().acceptsClassOf(node, device.id());
+    }
+
+    /** Chooses a writable device for a group whose device is full, or of another class. */
+    Optional<ChunkDevice> insteadOfUnfit(PgId pg, ChunkDevice unfit, ControlState state) {
+        return chooseInsteadOf(pg, unfit, _ -> true, state);
     }
 
     /** Chooses a device that has room and is neither slow nor draining. */
@@ -152,11 +159,12 @@ public final class DevicePlacement {
         List<ChunkDevice> writable =
                 devices.stream()
                         .filter(device -> device.failure().isEmpty() && device.space().writable())
+                        .filter(device -> isOfClass(pg, device, state))
                         .filter(isEligible)
                         .toList();
         Optional<ChunkDevice> chosen = writable.stream().filter(holders(pg)::contains).findFirst();
         if (chosen.isEmpty() && !writable.isEmpty() && leaving(former, writable) < LEAVING_MAX) {
-            chosen = leastLoaded(writable, state.nodes().get(self));
+            chosen = leastLoaded(pg, writable, state);
         }
         return chosen;
     }
@@ -172,7 +180,8 @@ public final class DevicePlacement {
      * not taken their space yet. That also spreads a rebuild over all devices.
      */
     private Optional<ChunkDevice> leastLoaded(
-            List<ChunkDevice> working, @Nullable NodeRecord node) {
+            PgId pg, List<ChunkDevice> working, ControlState state) {
+        NodeRecord node = state.nodes().get(self);
         record Load(ChunkDevice device, boolean isDraining, boolean isFull, double groupsPerByte) {}
         return working.stream()
                 .map(device ->
@@ -183,7 +192,8 @@ public final class DevicePlacement {
                                 (groupCounts.getOrDefault(device, 0) + 1.0)
                                         / Math.max(1, device.space().sizeBytes())))
                 .min(
-                        Comparator.comparing(Load::isFull)
+                        Comparator.comparing((Load load) -> !isOfClass(pg, load.device(), state))
+                                .thenComparing(Load::isFull)
                                 .thenComparing(load -> isSlow.test(load.device().id()))
                                 .thenComparing(Load::isDraining)
                                 .thenComparingDouble(Load::groupsPerByte))

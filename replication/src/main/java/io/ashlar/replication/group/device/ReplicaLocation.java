@@ -134,7 +134,7 @@ public final class ReplicaLocation {
         }
         Optional<ChunkDevice> other =
                 placement
-                        .insteadOfFull(group.id(), device.current(), group.view())
+                        .insteadOfUnfit(group.id(), device.current(), group.view())
                         .filter(this::prepare);
         other.ifPresent(device::switchTo);
         return other.isPresent();
@@ -158,6 +158,32 @@ public final class ReplicaLocation {
         Optional<ChunkDevice> other =
                 placement
                         .insteadOfSlow(group.id(), device.current(), group.view())
+                        .filter(this::prepare);
+        other.ifPresent(device::switchTo);
+        return other.isPresent();
+    }
+
+    /**
+     * Whether the replica has nothing yet, and its device is not of its pool's class. It must not
+     * catch up there.
+     */
+    public boolean isEmptyOnWrongClass() {
+        return replica.lastSequence() == 0
+                && replica.learnState() == null
+                && !placement.isOfClass(group.id(), device.current(), group.view());
+    }
+
+    /**
+     * Switches such a replica to a device of its pool's class, if there is one. It must then be
+     * reloaded.
+     */
+    public boolean leaveWrongClass() {
+        if (!isEmptyOnWrongClass() || replica.hasWritesInFlight() || !isQuiet()) {
+            return false;
+        }
+        Optional<ChunkDevice> other =
+                placement
+                        .insteadOfUnfit(group.id(), device.current(), group.view())
                         .filter(this::prepare);
         other.ifPresent(device::switchTo);
         return other.isPresent();

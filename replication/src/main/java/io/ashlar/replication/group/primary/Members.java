@@ -1,8 +1,10 @@
 package io.ashlar.replication.group.primary;
 
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.shared.GroupEnvironment;
@@ -126,10 +128,27 @@ final class Members {
         return true;
     }
 
+    /** A full device stops only the replicas on devices of its class. */
+    private boolean isWritable(SecondaryState member) {
+        return environment
+                .leases()
+                .isWritable(member.process, full -> isOfSameClass(member.process.node(), full));
+    }
+
+    private boolean isOfSameClass(NodeId id, DeviceId other) {
+        NodeRecord node = group.view().nodes().get(id);
+        PgConfig config = group.view().placementGroups().get(group.id());
+        Member member = config == null ? null : config.members().get(id);
+        return node == null
+                || member == null
+                || node.classOf(other).isEmpty()
+                || node.classOf(other).equals(node.classOf(member.device()));
+    }
+
     /** Whether all secondaries' devices are writable, as last reported. */
     boolean areWritable() {
         for (SecondaryState member : secondaries.values()) {
-            if (!environment.leases().isWritable(member.process)) {
+            if (!isWritable(member)) {
                 return false;
             }
         }
@@ -147,7 +166,7 @@ final class Members {
                 && member.durable >= committed
                 && group.isRegistered(member.process)
                 && !environment.leases().isLeaving(member.process)
-                && environment.leases().isWritable(member.process)
+                && isWritable(member)
                 && nowNanos - member.freshNanos >= environment.settings().stableNanos();
     }
 

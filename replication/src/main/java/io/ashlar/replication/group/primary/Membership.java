@@ -48,7 +48,10 @@ public final class Membership {
         Slowness slowness = environment.slowness().get();
         Set<NodeId> slow =
                 slowness.removable(
-                        primary.config(), group.inSyncMin(), environment.leases()::isLeaving);
+                        group.view(),
+                        primary.config(),
+                        group.inSyncMin(),
+                        environment.leases()::isLeaving);
         if (!slow.isEmpty() && !environment.suspendsFailureDetection()) {
             return new Change.Remove(new TreeSet<>(slow));
         }

@@ -293,4 +293,10 @@ public final class GroupContext {
         environment.counters().corrupt.increment();
         LOG.warn("{}: damaged block on device {}: {}", id, device, damage);
     }
+
+    /** Whether the pool has replicas in two sites. */
+    public boolean spansSites() {
+        Pool pool = view.pools().get(id.pool());
+        return pool != null && pool.layout().spansSites();
+    }
 }

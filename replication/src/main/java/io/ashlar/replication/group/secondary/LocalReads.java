@@ -50,6 +50,12 @@ public final class LocalReads {
     /** How long local reads are suspended after such a timeout. */
     private static final long SUSPEND_NANOS = 1_000_000_000L;
 
+    /**
+     * After a read, the lease from a primary in another site is renewed for this long, so that the
+     * next read stays in this site.
+     */
+    private static final long KEEP_NANOS = 30_000_000_000L;
+
     /** An in-flight local read. */
     private final class Attempt {
         final PgRequest.Read read;
@@ -99,6 +105,8 @@ public final class LocalReads {
     private final Follower follower;
     private final long readLeaseNanos;
     private final ArrayDeque<Attempt> attempts = new ArrayDeque<>();
+    private boolean keepsLease;
+    private long readNanos;
     private boolean isSlow;
     private long slowNanos;
     private @Nullable ReadLease lease;
@@ -132,6 +140,13 @@ public final class LocalReads {
         renewLease();
         Attempt attempt = new Attempt(read, answer);
         Follower.FollowedTerm term = follower.followed();
+        keepsLease =
+                term != null
+                        && group.spansSites()
+                        && !group.view()
+                                .siteOf(term.primary.node())
+                                .equals(group.view().siteOf(environment.self().node()));
+        readNanos = attempt.beganNanos;
         BlockRange range = PartBlocks.of(read.chunk(), read.offset(), read.length());
         BlockCipher cipher = mayRead() ? cipher(read, range) : null;
         if (cipher == null || isUndecided(range) || isSuspended(attempt.beganNanos)) {
@@ -199,8 +214,12 @@ public final class LocalReads {
         return isSlow;
     }
 
-    /** Forwards reads that have timed out. */
+    /** Forwards reads that have timed out, and renews a lease that is kept. */
     public void onTick(long nowNanos) {
+        keepsLease &= nowNanos - readNanos < KEEP_NANOS;
+        if (keepsLease) {
+            renewLease();
+        }
         while (!attempts.isEmpty() && nowNanos - attempts.getFirst().beganNanos > TIMEOUT_NANOS) {
             isSlow = true;
             slowNanos = nowNanos;
@@ -211,13 +230,14 @@ public final class LocalReads {
 
     /** Forwards the reads in flight. */
     public void close() {
+        keepsLease = false;
         while (!attempts.isEmpty()) {
             attempts.removeFirst().end(null);
         }
     }
 
     public boolean isIdle() {
-        return attempts.isEmpty();
+        return attempts.isEmpty() && !keepsLease;
     }
 
     private boolean isUndecided(BlockRange range) {

@@ -19,6 +19,7 @@ import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.replication.VolumeCiphers;
 import io.ashlar.replication.latency.Slowness;
 import io.ashlar.replication.lease.Leases;
+import io.ashlar.replication.lease.TieBreak;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -49,6 +50,7 @@ public record GroupEnvironment(
         BlockGroups groups,
         VolumeCiphers ciphers,
         Leases leases,
+        TieBreak tieBreak,
         Supplier<Slowness> slowness,
         ReplicationCounters counters,
         HandOvers handOvers,
@@ -67,7 +69,7 @@ public record GroupEnvironment(
         Consumer<String> fatal) {
     /**
      * Whether this process is isolated (see {@link Isolation}): fewer than a majority of the voters
-     * have answered a heartbeat sent within the lease time.
+     * have answered a heartbeat sent within the lease time, or it has lost a {@link TieBreak}.
      */
     public boolean isIsolated() {
         return isIsolated(settings.leaseNanos());
@@ -75,7 +77,10 @@ public record GroupEnvironment(
 
     private boolean isIsolated(long silenceNanos) {
         return Isolation.isIsolated(
-                metadata, self.node(), process -> !leases.isUnresponsive(process, silenceNanos));
+                        metadata,
+                        self.node(),
+                        process -> !leases.isUnresponsive(process, silenceNanos))
+                || (rules.has(Rule.TIE_BREAK) && tieBreak.defers(silenceNanos));
     }
 
     /**

@@ -3,34 +3,62 @@ package io.ashlar.chunkstore.rocks;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PageFile;
 import io.ashlar.common.Clock;
+import io.ashlar.common.data.DeviceClass;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Detects an HDD. The kernel's rotational flag is not enough, since virtual disks and RAID
- * controllers often set it, so the disk must also be slow.
+ * Detects the class of a disk. For an HDD, the kernel's rotational flag is not enough, since
+ * virtual disks and RAID controllers often set it, so the disk must also be slow.
  */
-final class RotationalDisk {
+final class DiskClass {
     /** Half a rotation takes 4 ms at 7,200 rpm. An SSD read takes a tenth of that. */
     private static final long SLOW_NANOS = 2_000_000;
 
     private static final int SAMPLES = 9;
 
-    private RotationalDisk() {}
+    private DiskClass() {}
 
     /**
-     * Whether the file is on an HDD. If the kernel says so, confirms it by timing a few direct
-     * reads.
+     * The class of the disk that has a file. A file system without a block device counts as an SSD.
      *
      * @param pages the number of written pages at the start of the file
      */
-    static boolean isUnder(Path path, DiskFile file, int pages, Clock clock) throws IOException {
-        if (!hasRotationalFlag(path)) {
-            return false;
+    static DeviceClass of(Path path, DiskFile file, int pages, Clock clock) throws IOException {
+        Path disk = sysfsDirectory(path);
+        if (hasRotationalFlag(disk) && readsSlowly(file, pages, clock)) {
+            return DeviceClass.HDD;
         }
+        return Files.exists(disk) && isNvme(disk) ? DeviceClass.NVME : DeviceClass.SSD;
+    }
+
+    /**
+     * Whether a block device is an NVMe disk or a part of one, or is built only of such, as with
+     * LVM or LUKS.
+     */
+    static boolean isNvme(Path disk) throws IOException {
+        Path real = disk.toRealPath();
+        Path slaves = real.resolve("slaves");
+        List<Path> parts = List.of();
+        if (Files.isDirectory(slaves)) {
+            try (Stream<Path> entries = Files.list(slaves)) {
+                parts = entries.toList();
+            }
+        }
+        for (Path part : parts) {
+            if (!isNvme(part)) {
+                return false;
+            }
+        }
+        return !parts.isEmpty() || String.valueOf(real.getFileName()).startsWith("nvme");
+    }
+
+    private static boolean readsSlowly(DiskFile file, int pages, Clock clock) throws IOException {
         long[] nanos = new long[SAMPLES];
         ByteBuffer page =
                 ByteBuffer.allocateDirect(2 * PageFile.PAGE_BYTES)
@@ -53,15 +81,14 @@ final class RotationalDisk {
         return sorted[sorted.length / 2] > SLOW_NANOS;
     }
 
-    /**
-     * Reads the kernel's rotational flag. False if there is none, as for a file system without a
-     * block device.
-     */
-    private static boolean hasRotationalFlag(Path path) throws IOException {
+    private static Path sysfsDirectory(Path path) throws IOException {
         long device = ((Number) Files.getAttribute(path, "unix:dev")).longValue();
         long major = (device >>> 8 & 0xFFF) | (device >>> 32 & ~0xFFFL);
         long minor = (device & 0xFF) | (device >>> 12 & ~0xFFL);
-        Path disk = Path.of("/sys/dev/block", major + ":" + minor);
+        return Path.of("/sys/dev/block", major + ":" + minor);
+    }
+
+    private static boolean hasRotationalFlag(Path disk) throws IOException {
         for (Path flag :
                 new Path[] {disk.resolve("queue"), disk.resolve("../queue")}) { // for a partition
             Path file = flag.resolve("rotational");

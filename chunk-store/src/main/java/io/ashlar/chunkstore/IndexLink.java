@@ -1,0 +1,39 @@
+package io.ashlar.chunkstore;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The symbolic link {@code index} in a device's directory. If it exists, the device's index and
+ * journal are in the directory that it names, usually on an SSD (docs/layouts.md).
+ */
+public final class IndexLink {
+    public static final String NAME = "index";
+
+    private IndexLink() {}
+
+    public static boolean exists(Path device) {
+        return Files.isSymbolicLink(device.resolve(NAME));
+    }
+
+    /** The directory that has the device's index: the link, or else the device's own. */
+    public static Path directory(Path device) {
+        return exists(device) ? device.resolve(NAME) : device;
+    }
+
+    /** What the link names; empty if there is none, or it cannot be read. */
+    public static Optional<Path> target(Path device) {
+        try {
+            return Optional.of(Files.readSymbolicLink(device.resolve(NAME)));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** What the link names, if that does not exist, as on a disk that is not mounted. */
+    public static Optional<Path> missingTarget(Path device) {
+        return target(device).filter(_ -> !Files.isDirectory(device.resolve(NAME)));
+    }
+}

@@ -1,0 +1,111 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.common.NodeId;
+import io.ashlar.control.views.HealthRules;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.rules.LayoutRules;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Whether two servers or two sites still survive the loss of either (docs/layouts.md). */
+final class LayoutChecks {
+    private static final String CATCH_UP =
+            "bring back the missing nodes or disks, and stop no others until they have caught up";
+
+    private LayoutChecks() {}
+
+    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+        if (!survey.isInTouch()) {
+            return;
+        }
+        ControlState state = survey.state();
+        HealthRules health = new HealthRules(state, survey.answers(), survey.heard());
+        for (Pool pool : state.pools().values()) {
+            checkReplicas(state, pool, health, raise);
+            checkLayout(state, pool, raise);
+        }
+        checkVoters(survey, raise);
+    }
+
+    /** Below the pool's minimum, a group is reported as unavailable instead. */
+    private static void checkReplicas(
+            ControlState state, Pool pool, HealthRules health, Consumer<Condition> raise) {
+        int alone = 0;
+        SortedMap<String, Integer> inOneSite = new TreeMap<>();
+        for (PgConfig group : state.groupsOf(pool.id())) {
+            List<NodeId> live = health.liveMembers(group);
+            alone += live.size() == 1 && pool.replicas() > 1 && pool.inSyncMin() == 1 ? 1 : 0;
+            if (pool.layout().spansSites()
+                    && live.stream().map(state::siteOf).distinct().count() == 1) {
+                inOneSite.merge(state.siteOf(live.getFirst()), 1, Integer::sum);
+            }
+        }
+        String groups = "pool %s: %s of %s placement groups have ";
+        if (alone > 0) {
+            raise.accept(
+                    HealthCode.LAST_REPLICA.about(
+                            Subjects.pool(pool.name()),
+                            groups.formatted(pool.name(), alone, pool.pgCount())
+                                    + "only one replica in sync",
+                            CATCH_UP));
+        }
+        inOneSite.forEach((site, count) ->
+                raise.accept(
+                        HealthCode.SITE_REDUNDANCY_LOST.about(
+                                Subjects.pool(pool.name()),
+                                groups.formatted(pool.name(), count, pool.pgCount())
+                                        + "replicas in sync only in site "
+                                        + site,
+                                CATCH_UP)));
+    }
+
+    private static void checkLayout(ControlState state, Pool pool, Consumer<Condition> raise) {
+        String problem = LayoutRules.problem(state, pool);
+        List<String> sites = Topology.defaultSites(state);
+        if (problem == null
+                && pool.replicas() > 1
+                && pool.layout().sites().isEmpty()
+                && !sites.isEmpty()) {
+            problem =
+                    "may have all replicas of a group in one site; run 'ashlar pool set %s --sites %s', or name one site"
+                            .formatted(pool.name(), String.join(",", sites));
+        }
+        if (problem == null && Topology.isTwoServers(state) && pool.inSyncMinWanted() > 1) {
+            problem =
+                    "stops writes when one of the two servers fails; run 'ashlar pool set %s --replicas 2 --in-sync-min 1'"
+                            .formatted(pool.name());
+        }
+        if (problem != null) {
+            int semicolon = problem.lastIndexOf("; ");
+            raise.accept(
+                    HealthCode.LAYOUT_UNSAFE.about(
+                            Subjects.pool(pool.name()),
+                            "pool " + pool.name() + " " + problem.substring(0, semicolon),
+                            problem.substring(semicolon + 2)));
+        }
+    }
+
+    private static void checkVoters(ClusterSurvey survey, Consumer<Condition> raise) {
+        ControlState state = survey.state();
+        for (String site : Topology.spannedSites(state)) {
+            long there =
+                    survey.voters().stream()
+                            .filter(voter -> state.siteOf(voter).equals(site))
+                            .count();
+            if (there > 0 && 2 * there >= survey.voters().size()) {
+                raise.accept(
+                        HealthCode.LAYOUT_UNSAFE.about(
+                                Subjects.CLUSTER,
+                                "site %s has %s of %s voters, so there is no majority without it"
+                                        .formatted(site, there, survey.voters().size()),
+                                "keep a witness and servers of both sites up and active; the votes then move by themselves"));
+            }
+        }
+    }
+}

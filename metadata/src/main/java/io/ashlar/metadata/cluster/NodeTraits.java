@@ -1,0 +1,26 @@
+package io.ashlar.metadata.cluster;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.data.DeviceClass;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a node reports about itself from format version 3 on.
+ *
+ * @param isWitness whether it only votes, and has no devices and no portals
+ * @param site by its configuration; empty for none
+ * @param classes of its devices, configured or detected
+ */
+public record NodeTraits(boolean isWitness, String site, SortedMap<DeviceId, DeviceClass> classes) {
+    /** The first format version that has them. */
+    public static final int FORMAT_VERSION = 3;
+
+    /** Of a node that has reported none. */
+    public static final NodeTraits NONE = new NodeTraits(false, "", Collections.emptySortedMap());
+
+    public NodeTraits {
+        classes = Collections.unmodifiableSortedMap(new TreeMap<>(classes));
+    }
+}

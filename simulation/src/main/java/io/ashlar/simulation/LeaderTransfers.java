@@ -1,0 +1,59 @@
+package io.ashlar.simulation;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.healing.IsolatedLeader;
+import io.ashlar.metadata.healing.LeaderChoice;
+import io.ashlar.metadata.state.Sides;
+import io.ashlar.simulation.world.SimWorld;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Transfers the leadership of the modelled log as {@link io.ashlar.metadata.healing.VoterLoop} does
+ * that of Raft.
+ */
+final class LeaderTransfers {
+    private static final long TICK_NANOS = 250 * SimWorld.MILLI;
+    private final SimulatedCluster cluster;
+    private final Map<NodeId, IsolatedLeader> isolated = new TreeMap<>();
+    private final Map<NodeId, IsolatedLeader> worse = new TreeMap<>();
+
+    LeaderTransfers(SimulatedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    void tick() {
+        NodeId leader = cluster.log().leader();
+        for (SimNode node : cluster.simNodes()) {
+            SimNode.Life life = node.life();
+            if (life != null && life.process().isRunning()) {
+                check(node.id(), life, node.id().equals(leader));
+            }
+        }
+        cluster.world().after(TICK_NANOS, this::tick);
+    }
+
+    private void check(NodeId self, SimNode.Life life, boolean isLeader) {
+        var choice =
+                new LeaderChoice(
+                        isLeader ? Sides.of(life.metadata().state()) : Sides.NONE,
+                        life.program().links());
+        long now = cluster.world().nowNanos();
+        List<NodeId> better =
+                choice.betterThan(self, cluster.nodes()).stream()
+                        .filter(other -> isLeader && reaches(self, other))
+                        .toList();
+        isolated.computeIfAbsent(self, IsolatedLeader::new)
+                .check(choice.forIsolated(cluster.nodes()), isLeader, life.program().isDeaf(), now)
+                .or(() ->
+                        worse.computeIfAbsent(self, IsolatedLeader::new)
+                                .check(better, isLeader, !better.isEmpty(), now))
+                .filter(to -> reaches(self, to))
+                .ifPresent(cluster.log()::handOver);
+    }
+
+    private boolean reaches(NodeId from, NodeId to) {
+        return cluster.isUp(to) && cluster.network().passesBothWays(from, to);
+    }
+}
