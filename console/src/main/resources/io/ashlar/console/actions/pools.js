@@ -5,20 +5,24 @@
 import { checkboxField, selectField, sideBySide, textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
 import { ApiError, path } from "../core/api.js";
+import { html } from "../core/libraries.js";
 import { parseCount } from "../core/parse.js";
 
-/** @param {Pick<Pool, "replicas" | "inSyncMin" | "placementGroups" | "compression">} pool */
-function poolFields({ replicas, inSyncMin, placementGroups, compression }) {
+const CLASSES = ["any", "nvme", "ssd", "hdd"].map((value) => ({ value }));
+
+/** @param {Partial<Pool> & Pick<Pool, "placementGroups" | "compression">} pool */
+function poolFields({ replicas, inSyncMin, placementGroups, compression, layout }) {
   return [
     sideBySide(
-      textField("Replicas", "replicas", { value: replicas, hint: "Each in its own failure domain." }),
-      textField("Minimum in sync", "inSyncMin", { value: inSyncMin, hint: "With fewer, writes wait." }),
+      textField("Replicas", "replicas", { value: replicas ?? "", hint: "Each in its own failure domain." }),
+      textField("Minimum in sync", "inSyncMin", { value: inSyncMin ?? "", hint: "With fewer, writes wait." }),
     ),
     textField("Placement groups", "groups", {
       value: placementGroups,
       hint: "A power of two. It can only grow, and does so with the cluster.",
     }),
     selectField("Compression", "compression", [{ value: "none" }, { value: "lz4" }], compression),
+    selectField("Disk class", "deviceClass", CLASSES, layout?.deviceClass ?? "any"),
   ];
 }
 
@@ -40,13 +44,18 @@ export function createPool() {
     title: "Create a pool",
     content: [
       textField("Name", "name"),
-      poolFields({ replicas: 3, inSyncMin: 2, placementGroups: 64, compression: "none" }),
+      poolFields({ placementGroups: 64, compression: "none" }),
+      html`<p>Leave the replicas and the minimum empty for those that suit the cluster.</p>`,
     ],
     submit: "Create",
     change: (values) => ({
       method: "POST",
       url: "/v1/pools",
-      body: /** @satisfies {CreatePool} */ ({ name: values.name, ...poolSettings(values) }),
+      body: /** @satisfies {CreatePool} */ ({
+        name: values.name,
+        ...poolSettings(values),
+        ...(values.deviceClass !== "any" && { deviceClass: values.deviceClass }),
+      }),
     }),
     confirmation: ({ name }) => `Created pool ${name}.`,
   });
@@ -79,6 +88,7 @@ export function editPool(pool) {
         compression,
         ...((replicas !== pool.replicas || inSyncMin !== minimum) && { replicas, inSyncMin }),
         ...(placementGroups !== pool.placementGroups && { placementGroups }),
+        ...(values.deviceClass !== (pool.layout?.deviceClass ?? "any") && { deviceClass: values.deviceClass }),
         ...(values.code !== code && { code: values.code }),
         ...(values.code !== "none" && values.mayReduce && { force: true }),
       };

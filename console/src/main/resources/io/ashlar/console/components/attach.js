@@ -9,7 +9,8 @@ import { codeBlock, facts, placeholder } from "./widgets.js";
  * @param {Status} status
  */
 export function attachInstructions({ name, identity, wwn, mappings, anyHostLun }, { target, subsystemNqn, nodes }) {
-  const addresses = nodes.toSorted((a, b) => Number(b.up) - Number(a.up)).map((node) => node.addresses);
+  const servers = nodes.filter((node) => !node.witness);
+  const addresses = servers.toSorted((a, b) => Number(b.up) - Number(a.up)).map((node) => node.addresses);
   const nvmePortal = addresses.find(({ nvme }) => nvme)?.nvme;
   const host = mappings.length > 1 ? " --host HOST" : "";
   return html`${facts({

@@ -43,6 +43,7 @@ export function hostPage({ poller, name }) {
   /** @param {Host} shown */
   const body = (shown) =>
     html`${shown.fenced ? html`<p class="notice critical">This host is fenced, and has no access to any volume.</p>` : nothing}
+      ${shown.site ? html`<p class="notice">This host is in site ${shown.site}.</p>` : nothing}
       ${card("Volumes", tables.mappings.render(shown.mappings))}
       <div class="columns">
         ${card("Authentication", secretsTable.render(SECRET_KINDS.map((kind) => ({ host: shown, kind }))))}

@@ -19,7 +19,7 @@ const nodesTable = new Table({
     { title: "Node", cell: (node) => html`<strong>Node&nbsp;${node.id}</strong>`, sortKey: (node) => node.id },
     { title: "State", cell: nodeState, sortKey: (node) => Number(node.up) },
     { title: "Raft", cell: (node) => (node.leader ? "Leader" : node.voter ? "Voter" : "No vote") },
-    { title: "Failure domain", cell: (node) => node.failureDomain, sortKey: (node) => node.failureDomain },
+    { title: "Failure domain", cell: location, sortKey: (node) => `${node.site ?? ""} ${node.failureDomain}` },
     { title: "Version", cell: (node) => node.build?.software ?? "Unknown" },
     { title: "Portals", cell: portals },
     { title: "Volumes", kind: "number", cell: (node) => number(node.volumes), sortKey: (node) => node.volumes },
@@ -41,6 +41,7 @@ const disksTable = new Table({
       cell: ({ device }) => html`${device.directory}<small><code>${device.id}</code></small>`,
     },
     { title: "Node", cell: ({ node }) => `Node ${node.id}`, sortKey: ({ node }) => node.id },
+    { title: "Class", cell: diskClass, sortKey: ({ device }) => device.deviceClass ?? "" },
     { title: "State", cell: diskState },
     {
       title: "Used",
@@ -73,7 +74,20 @@ function nodeState({ up, inTouch, adminState, obstacle }) {
 }
 
 /** @param {Node} node */
-function portals({ addresses: { iscsiPortals, nvmePortals, nvmeRdmaPortals } }) {
+function location({ failureDomain, site }) {
+  return html`${failureDomain}${remark(site && `site ${site}`)}`;
+}
+
+/** @param {Disk} disk */
+function diskClass({ device: { deviceClass, indexDirectory } }) {
+  return html`${deviceClass ?? "Unknown"}${remark(indexDirectory && "index on another disk")}`;
+}
+
+/** @param {Node} node */
+function portals({ witness, addresses: { iscsiPortals, nvmePortals, nvmeRdmaPortals } }) {
+  if (witness) {
+    return badge("Witness", "neutral");
+  }
   return html`<div>iSCSI&nbsp;${iscsiPortals.join(", ")}</div>
     ${nvmePortals.length > 0 ? html`<div>NVMe&nbsp;${nvmePortals.join(", ")}</div>` : nothing}
     ${nvmeRdmaPortals.length > 0 ? html`<div>NVMe/RDMA&nbsp;${nvmeRdmaPortals.join(", ")}</div>` : nothing}`;

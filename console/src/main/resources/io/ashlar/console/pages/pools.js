@@ -6,7 +6,7 @@
 import { createPool, deletePool, editPool } from "../actions/pools.js";
 import { setQos } from "../actions/qos.js";
 import { Table } from "../components/table.js";
-import { action, pageHeading } from "../components/widgets.js";
+import { action, pageHeading, remark } from "../components/widgets.js";
 import { number, qosLimits } from "../core/format.js";
 import { html } from "../core/libraries.js";
 
@@ -19,6 +19,7 @@ const table = new Table({
     { title: "Replicas", kind: "number", cell: ({ replicas }) => replicas },
     { title: "Minimum in sync", kind: "number", cell: ({ inSyncMin }) => inSyncMin },
     { title: "Placement groups", kind: "number", cell: ({ placementGroups }) => number(placementGroups) },
+    { title: "Layout", kind: "text", cell: layoutOf },
     { title: "Volumes", kind: "number", cell: ({ volumes }) => number(volumes) },
     { title: "Compression", cell: ({ compression }) => compression },
     { title: "QoS limits", cell: ({ qos }) => qosLimits(qos) },
@@ -33,6 +34,18 @@ const table = new Table({
     },
   ],
 });
+
+/** @param {Pool} pool */
+function layoutOf({ layout }) {
+  if (!layout) {
+    return "Any disks";
+  }
+  const { sites, deviceClass, fragmentClass, misplacedGroups } = layout;
+  const where = sites.length > 0 ? ` in ${sites.join(" and ")}` : "";
+  const fragments = fragmentClass ? `, fragments on ${fragmentClass}` : "";
+  const moving = misplacedGroups > 0 ? `${number(misplacedGroups)} groups have yet to move` : null;
+  return html`${deviceClass ?? "Any"} disks${where}${fragments}${remark(moving)}`;
+}
 
 /** @type {Page} */
 export function poolsPage({ poller }) {
