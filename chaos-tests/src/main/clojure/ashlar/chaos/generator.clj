@@ -30,7 +30,22 @@
    :delete            {:seconds [1 3]}
    :split             {:primitive :split :seconds [1 3]}
    :lose-disks        {:primitive :lose-disks :scope :two :seconds [0 3]}
-   :replace-node      {:primitive :replace-node :scope :not-first :seconds [0 3]}))
+   :replace-node      {:primitive :replace-node :scope :not-first :seconds [0 3]}
+   :kill-site         {:primitive :kill :scope :site :seconds [8 15]}
+   :partition-site    {:primitive :partition :scope :site :seconds [8 15]}
+   :partition-sites   {:primitive :partition :scope :site :seconds [8 15]}))
+
+(defn of-site?
+  "Whether a kind of fault needs two sites. The servers belong to these in turn, and the witness has the next id."
+  [kind]
+  (= :site (:scope (faults kind))))
+
+(def usual-kinds (vec (remove of-site? (keys faults))))
+
+(defn- exclusive?
+  "Whether a kind of fault uses up all redundancy."
+  [kind]
+  (or (= :lose-disks kind) (of-site? kind)))
 
 (defn pick [^Random random items]
   (nth (vec items) (.nextInt random (count items))))
@@ -54,12 +69,12 @@
      :seed (.nextLong random)}))
 
 (defn- episode [^Random random kinds heal-first?]
-  ;; A node is destroyed only while the others have all its data. Two disks use up all redundancy.
-  (let [kinds (if (some #{:lose-disks} kinds)
-                [:lose-disks]
+  ;; A node is destroyed only while the others have all its data.
+  (let [kinds (if-let [kind (first (filter exclusive? kinds))]
+                [kind]
                 (sort-by #(not= :replace-node %) (distinct kinds)))]
     {:faults (vec (map-indexed #(fault random %2 (if (zero? %1) 0 (.nextLong random 4000))) kinds))
-     :heal-first? (or heal-first? (contains? #{:replace-node :lose-disks} (first kinds)))
+     :heal-first? (or heal-first? (= :replace-node (first kinds)) (exclusive? (first kinds)))
      :aim (pick random [:owner :owner :leader :any])
      :seed (.nextLong random)}))
 
@@ -87,6 +102,15 @@
                                             (for [other others] [node other])
                                             [(pick random (both-ways (pick random others)))]])))))
 
+(defn- place-in-site
+  "The fault at the site of `node`. If only the link between the sites fails, the second one stops."
+  [{:keys [kind] :as fault} nodes node]
+  (let [site (filterv #(= (even? %) (or (= :partition-sites kind) (even? node))) nodes)
+        others (cond-> (remove (set site) nodes)
+                 (= :partition-site kind) (conj (inc (apply max nodes))))]
+    (cond-> (assoc fault :nodes site)
+      (not= :kill-site kind) (assoc :cuts (set (for [one site other others link [[one other] [other one]]] link))))))
+
 (defn- place-fault
   "The fault with its :nodes, or nil if the nodes that it needs are not free."
   [{:keys [kind seed] :as fault} nodes preferred free]
@@ -95,6 +119,7 @@
         one (fn [candidates] (some->> (first candidates) vector (assoc fault :nodes)))]
     (case scope
       :one (one free)
+      :site (place-in-site fault nodes (first free))
       :two (when (next free) (assoc fault :nodes (vec (sort (take 2 free)))))
       :all (when (= (count free) (count nodes)) (assoc fault :nodes (vec nodes)))
       ;; Damage stays on one node, so that it never adds up to all replicas of a block.
@@ -148,8 +173,9 @@
 
 (defn must-progress?
   "Whether the cluster must serve hosts during these faults. They must amount to the loss of one
-  node at most. If three nodes were `disturbed` since the cluster was last healthy, that node may
-  have a group's only current replica."
+  node at most, or be one fault of a site. If three nodes were `disturbed` since the cluster was last
+  healthy, that node may have a group's only current replica."
   [nodes active disturbed]
   (and (< (count disturbed) 3)
-       (boolean (some (fn [node] (every? #(confined-to? node %) active)) nodes))))
+       (boolean (or (some (comp of-site? :kind) active)
+                    (some (fn [node] (every? #(confined-to? node %) active)) nodes)))))

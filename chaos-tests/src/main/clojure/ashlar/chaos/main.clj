@@ -55,9 +55,11 @@
         true)
       (finally (cluster/close! deployed)))))
 
-(defn- open-local [{:keys [build transport event-loops nodes] :as options} directory]
+(defn- open-local [{:keys [build transport event-loops nodes sites] :as options} directory]
   (let [isolated? (Boolean/getBoolean "ashlar.isolated")
-        {:keys [faults]} (options/select-faults options (local/missing isolated? transport))]
+        {:keys [faults]} (options/select-faults options (local/missing isolated? transport sites))]
+    (when (and sites (or (not isolated?) (= :ucx transport)))
+      (throw (options/usage-error "--sites needs root, the packages iproute2 and python3, and TCP")))
     (say (str "starting a cluster of " nodes " nodes, with " event-loops " event loops each"))
     (local/open {:home (or build (home))
                  :directory directory
@@ -65,6 +67,7 @@
                  :transport transport
                  :event-loops event-loops
                  :nodes nodes
+                 :sites? sites
                  :primitives (set (keep (comp :primitive generator/faults) faults))})))
 
 (defn- record-run [{:keys [inventory] :as options} directory interrupted]

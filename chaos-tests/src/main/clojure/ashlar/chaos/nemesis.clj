@@ -129,7 +129,7 @@
         (throw (ex-info "a deep scrub found intact replicas that differ" {})))
       (await-health! cluster stop))
     (concurrent/in-parallel #(run-fault! env state (assoc % :alone? alone?)) faults)
-    (when loses-disks?
+    (when (or loses-disks? (some (comp generator/of-site? :kind) faults))
       (await-health! cluster stop))))
 
 (defn run-episodes!

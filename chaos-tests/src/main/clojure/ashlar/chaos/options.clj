@@ -42,6 +42,7 @@
     :parse-fn parse-long :validate [#(and % (<= 1 % 64)) "give a whole number from 1 to 64"]]
    [nil "--nodes N" "Nodes of the local cluster; default: 3"
     :parse-fn parse-long :validate [#(and % (<= 3 % 9)) "give a whole number from 3 to 9"]]
+   [nil "--sites" "The local cluster has two sites of two servers, 2 ms apart, and a witness 50 ms away"]
    [nil "--code CODE" "Erasure-codes the local cluster's data all the time: 4+2 or 2+2"
     :validate [(comp some? code-widths) "choose from 4+2, 2+2"]]
    [nil "--store DIR" "Where each run gets a directory; default: chaos-tests/target/store"]
@@ -69,7 +70,7 @@
   "The options with their defaults, or {:help text}. Throws a usage error."
   [args]
   (let [{:keys [options arguments errors summary]} (cli/parse-opts args specification)
-        {:keys [inventory dry-run build event-loops nodes code]} options]
+        {:keys [inventory dry-run build event-loops nodes code sites faults]} options]
     (cond
       (:help options) {:help (help summary)}
       errors (throw (usage-error (first errors)))
@@ -78,13 +79,15 @@
       (and build inventory) (throw (usage-error "give either --build or --inventory"))
       (and event-loops inventory) (throw (usage-error "--event-loops is for the local cluster; set eventLoops in the deployed nodes' configuration"))
       (and (or nodes code) inventory) (throw (usage-error "--nodes and --code are for the local cluster"))
+      (and sites (or inventory nodes code)) (throw (usage-error "--sites excludes --inventory, --nodes and --code"))
+      (and (not sites) (some generator/of-site? faults)) (throw (usage-error "the faults of a site need --sites"))
       (and code (< (or nodes 3) (code-widths code)))
       (throw (usage-error (str "--code " code " needs --nodes " (code-widths code) " or more")))
       :else (merge {:minutes 5
                     :seed (long (rand-int Integer/MAX_VALUE))
-                    :faults (vec (keys generator/faults))
+                    :faults (if sites (vec (keys generator/faults)) generator/usual-kinds)
                     :workloads (vec (keys core/workloads))}
-                   (when-not inventory {:event-loops 4 :nodes 3})
+                   (when-not inventory {:event-loops 4 :nodes (if sites 4 3)})
                    options))))
 
 (defn select-faults

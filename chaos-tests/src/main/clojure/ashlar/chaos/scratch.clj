@@ -10,6 +10,7 @@
   "Its volumes go to the `pools` in turn, or to the default pool if there are none."
   [cluster pools say]
   {:cluster cluster :pools pools :created (atom 0) :say say
+   :sites (sort (set (keep :site (remove :witness (cluster/ask cluster "/v1/nodes")))))
    :prefix (str "chaos-" (subs (str (random-uuid)) 0 8) "-")})
 
 (defn qualified [{:keys [prefix]} short-name]
@@ -45,11 +46,13 @@
   (str (host-prefix scratch protocol) short-name))
 
 (defn create-host!
-  "A host that sees these volumes: {:name :protocol :luns {volume-name lun}}."
+  "A host that sees these volumes: {:name :protocol :luns {volume-name lun}}. If the cluster has sites, it is in one."
   [scratch protocol short-name volumes]
   (let [host (host-name scratch protocol short-name)
         map! #(:lun (change! scratch :put (str "/v1/hosts/" host "/volumes/" %) {}))]
     (change! scratch :post "/v1/hosts" {:name host})
+    (when-let [sites (seq (:sites scratch))]
+      (change! scratch :put (str "/v1/hosts/" host "/settings") {:site (nth sites (mod (hash short-name) (count sites)))}))
     {:name host :protocol protocol :luns (into {} (map (juxt identity map!)) (map :name volumes))}))
 
 (defn- own [{:keys [cluster]} node path prefixes]

@@ -2,7 +2,7 @@
   (:require [ashlar.chaos.generator :as generator]
             [clojure.test :refer [are deftest is]]))
 
-(def ^:private kinds (keys generator/faults))
+(def ^:private kinds generator/usual-kinds)
 (def ^:private nodes [1 4 3])
 
 (defn- placed [seed n]
@@ -48,3 +48,11 @@
       false [(kill 1) {:kind :late-path :nodes [2]}] #{1}
       false [(kill 1)] #{1 2 3}
       false [{:kind :full-disk :nodes [1]}] #{1})))
+
+(deftest a-fault-of-a-site-is-alone-and-takes-one-whole-site
+  (doseq [episode (take 300 (generator/episodes 4 (keys generator/faults)))
+          :let [[{:keys [kind nodes cuts]} :as faults] (generator/place episode [1 2 3 4] nil)]
+          :when (some (comp generator/of-site? :kind) faults)]
+    (is (and (:heal-first? episode) (= 1 (count faults))))
+    (is (#{[1 3] [2 4]} nodes))
+    (is (= ({:kill-site 0 :partition-sites 8 :partition-site 12} kind) (count cuts)))))

@@ -38,7 +38,7 @@
 (defn missing
   "The kinds of fault that this machine lacks something for: {kind reason}. `isolated?` says that
   this process is root, in network and mount namespaces of its own."
-  [isolated? transport]
+  [isolated? transport sites?]
   (let [disks (cond
                 (not isolated?) "needs root"
                 (not (installed? "qemu-storage-daemon")) "needs the package qemu-system-common"
@@ -50,6 +50,7 @@
                                         (not isolated?) "needs root and the package iproute2")
                            :power-loss disks
                            :full-disk disks
+                           :replace-node (when sites? "a new node would be in the next site")
                            :clock-jump (when-not (faketime-library)
                                          "needs the package libfaketime")})))
 
@@ -180,8 +181,9 @@
 (defn- kill! [local nodes]
   (end! local nodes ProcessHandle/.destroyForcibly))
 
-(defn- prepare-server! [{:keys [bridged? ^Rack rack] :as local} node]
-  (when bridged? (network/add-node! node))
+(defn- prepare-server! [{:keys [bridged? witness ^Rack rack] :as local} node]
+  (when bridged?
+    (network/add-node! node (cond (= witness node) :witness (and witness (even? node)) :west :else :east)))
   (some-> rack (.start (int node)))
   (set-clock! local node 0))
 
@@ -268,7 +270,7 @@
     (stop-all! this)
     (into (sorted-map) (for [node (range 1 (inc @last-node))]
                          [node (slurp (log-file this node))])))
-  (unsupported [_] (missing isolated? transport))
+  (unsupported [this] (missing isolated? transport (some? (:witness this))))
   (inject! [this fault] (inject this fault))
   (undo! [this fault] (undo this fault))
   (close! [this]
@@ -276,17 +278,18 @@
     (some-> ^Rack rack .close)
     (delete-tree! work)))
 
-(defn- found! [{:keys [members subnet first-node transport] :as local}]
-  (apply dev! local nil "--no-start" "--nodes" (str (count @members)) "--devices" devices
+(defn- found! [{:keys [last-node witness subnet first-node transport] :as local}]
+  (apply dev! local nil "--no-start" "--nodes" (str @last-node) "--devices" devices
          "--address" (str subnet first-node) "--port-offset" (str port-offset)
-         (when (= :ucx transport) ["--transport" "ucx"]))
-  (concurrent/in-parallel #(do (prepare-server! local %) (start! local %)) @members)
-  (.start (dev local nil ["--nodes" (str (count @members))])))
+         (concat (when (= :ucx transport) ["--transport" "ucx"]) (when witness ["--sites" "east,west"])))
+  (concurrent/in-parallel #(do (prepare-server! local %) (start! local %)) (range 1 (inc @last-node)))
+  (.start (dev local nil ["--nodes" (str @last-node)])))
 
 (defn open
   "Starts a cluster of the build in `home`. Its data is in `directory` until it is closed.
-  Only what the kinds of fault in `primitives` need is set up. Asking for the logs stops the nodes."
-  [{:keys [home directory isolated? transport event-loops nodes primitives]}]
+  Only what the kinds of fault in `primitives` need is set up. Asking for the logs stops the nodes.
+  With `sites?`, it has a witness besides its `nodes`."
+  [{:keys [home directory isolated? transport event-loops nodes sites? primitives]}]
   (let [work (.getAbsoluteFile (io/file directory "work"))
         _ (.mkdirs work)
         ;; No discards: replaying that of a full disk's filler would write it as zeros.
@@ -300,10 +303,13 @@
                            :subnet (if bridged? network/subnet loopback)
                            :first-node (if bridged? network/first-node 1)
                            :event-loops event-loops
-                           :members (atom (vec (range 1 (inc nodes)))) :last-node (atom nodes)
+                           :witness (when sites? (inc nodes))
+                           :members (atom (vec (range 1 (inc nodes))))
+                           :last-node (atom (if sites? (inc nodes) nodes))
                            :processes (atom {}) :partitions (atom {}) :stutters (atom {})})]
     (try
       (when isolated? (network/create!))
+      (when sites? (network/add-sites! (System/getProperty "ashlar.home")))
       (found! local)
       local
       (catch Throwable e

@@ -1,7 +1,8 @@
 (ns ashlar.chaos.cluster.network
   "A network namespace for each node, joined by a bridge. It needs root, and is meant for the
   private network and mount namespaces that bin/chaos makes, with which it disappears."
-  (:require [clojure.string :as str])
+  (:require [clojure.java.io :as io]
+            [clojure.string :as str])
   (:import (io.ashlar.systemtests.cluster Program)
            (java.time Duration)))
 
@@ -28,12 +29,38 @@
   (ip! "addr add" (str subnet "1/24") "dev chaos")
   (ip! "link set dev chaos up"))
 
-(defn add-node! [node]
+(def ^:private bridges {:east "chaos" :west "west" :witness "witness"})
+
+(def ^:private one-way-millis {:west 1 :witness 25})
+
+(def ^:private delay-lines
+  "Their processes end with this one, when their standard input is closed."
+  (atom []))
+
+(defn add-sites!
+  "Adds a bridge for the second site and one for the witness, each behind a delay. Hosts are in the first site."
+  [home]
+  (doseq [[site millis] one-way-millis
+          :let [bridge (bridges site)
+                [near far] [(str "to-" bridge) (str "from-" bridge)]
+                script (str (io/file home "chaos-tests" "delay_line.py"))
+                process (.start (doto (ProcessBuilder. ^java.util.List (vector "python3" script near far (str millis)))
+                                  (.redirectErrorStream true)))
+                line (.readLine (.inputReader process))]]
+    (swap! delay-lines conj process)
+    (when (not= "ready" line)
+      (throw (ex-info (str script " has failed, and needs /dev/net/tun: " line) {})))
+    (ip! "link add name" bridge "type bridge")
+    (ip! "link set dev" bridge "up")
+    (ip! "link set dev" near "master chaos up")
+    (ip! "link set dev" far "master" bridge "up")))
+
+(defn add-node! [node site]
   (let [netns (namespace-name node)
         inside! (partial ip! "-n" netns)]
     (ip! "netns add" netns)
     (ip! "link add name" netns "type veth peer name eth0 netns" netns)
-    (ip! "link set dev" netns "master chaos up")
+    (ip! "link set dev" netns "master" (bridges site) "up")
     (inside! "addr add" (str (address node) "/24") "dev eth0")
     (inside! "link set lo up")
     (inside! "link set eth0 up")
