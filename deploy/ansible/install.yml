@@ -15,7 +15,10 @@
     - name: Apply the declared volumes, initiators and mappings
       ansible.builtin.include_role:
         name: ashlar_volumes
-      when: inventory_hostname == ansible_play_hosts_all[0] and (ashlar_node_serving | default(true))
+      vars:
+        witnesses: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='ashlar_witness', default=false) | map('bool') }}"
+        servers: "{{ ansible_play_hosts_all | zip(witnesses) | rejectattr('1') | map('first') | list }}"
+      when: inventory_hostname in servers[:1] and (ashlar_node_serving | default(true))
   tags: [volumes]
 
 - name: Attach the hosts

@@ -1,5 +1,5 @@
 ---
-# The smallest cluster: three nodes with one data disk each, and one iSCSI host.
+# Three nodes with one data disk each, and one iSCSI host.
 ashlar_nodes:
   hosts:
     store1: {ansible_host: 192.0.2.1, ashlar_node_id: 1}

@@ -9,7 +9,11 @@ ashlar_encrypt_data: true
 ashlar_transport: tcp
 ashlar_ucx_device: ""
 ashlar_failure_domain: "host-{{ ashlar_node_id }}"
-ashlar_voter_count: "{{ 3 if groups['ashlar_nodes'] | length >= 3 else 1 }}"
+ashlar_witness: false
+ashlar_site: ""
+ashlar_index_disks: []
+ashlar_voter_count: >-
+  {{ 5 if groups['ashlar_nodes'] | length >= 5 and ashlar_node_sites | length > 1 else 3 if groups['ashlar_nodes'] | length >= 3 else 1 }}
 ashlar_erase_devices: []
 ashlar_run_options: ""
 ashlar_health_timeout: 3600

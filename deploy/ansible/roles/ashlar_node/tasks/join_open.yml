@@ -5,7 +5,7 @@
       ansible.builtin.slurp:
         src: /etc/ashlar/{{ item }}
       delegate_to: "{{ ashlar_node_source }}"
-      loop: [node.yaml, cluster.keys]
+      loop: "{{ ['node.yaml'] + ([] if ashlar_witness | bool else ['cluster.keys']) }}"
       register: ashlar_node_files
       no_log: true
 

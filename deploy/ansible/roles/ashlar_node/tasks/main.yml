@@ -38,7 +38,7 @@
 
 - name: Create the data directories that are not mount points of the role
   ansible.builtin.include_tasks: directory.yml
-  loop: "{{ ashlar_disks | rejectattr('device', 'defined') }}"
+  loop: "{{ ashlar_node_disks | rejectattr('device', 'defined') }}"
   loop_control:
     loop_var: disk
 

@@ -1,19 +1,32 @@
 ---
+- name: Read the node's role
+  ansible.builtin.import_tasks: read_configuration.yml
+
+- name: Refuse to change its role
+  ansible.builtin.assert:
+    that: (ashlar_node_text.content | b64decode | from_yaml).witness | default(false) | bool == ashlar_witness | bool
+    fail_msg: A node cannot change between server and witness. Correct ashlar_witness, or remove the node and add it with a new id.
+    quiet: true
+
 - name: Give the data directories to the node's user
   ansible.builtin.file:
     path: "{{ item.path }}"
     state: directory
     owner: ashlar
     mode: "0750"
-  loop: "{{ ashlar_disks }}"
+  loop: "{{ ashlar_node_disks }}"
 
-- name: Set the disks and the failure domain
+- name: Set the disks, the failure domain and the site
   ansible.builtin.lineinfile:
     path: /etc/ashlar/node.yaml
     regexp: "^{{ item.key }}:"
     line: "{{ item.key }}: {{ item.value | to_json(ensure_ascii=false) }}"
+    state: "{{ 'present' if item.value else 'absent' }}"
   loop:
-    - {key: dataDirectories, value: "{{ ashlar_disks | map(attribute='path') | list }}"}
+    - {key: dataDirectories, value: "{{ ashlar_node_data_disks | map(attribute='path') | list }}"}
+    - {key: deviceClasses, value: "{{ ashlar_node_classes }}"}
+    - {key: indexDirectories, value: "{{ ashlar_node_indexes }}"}
+    - {key: site, value: "{{ ashlar_site | string }}"}
     - {key: failureDomain, value: "{{ ashlar_failure_domain | string }}"}
   register: ashlar_node_settings
 
@@ -31,7 +44,7 @@
 
 - name: Name the mount units of the disks
   ansible.builtin.command:
-    argv: "{{ ['systemd-escape', '--path', '--suffix=mount'] + ashlar_node_paths_and_parents }}"
+    argv: "{{ ['systemd-escape', '--path', '--suffix=mount'] + (ashlar_node_paths_and_parents or ['/']) }}"
   register: ashlar_node_mount_units
   changed_when: false
   check_mode: false

@@ -47,4 +47,4 @@
     line: "nbdPort: {{ ashlar_nbd_port | int }}"
     state: "{{ 'present' if ashlar_nbd_port | int else 'absent' }}"
   register: ashlar_node_nbd_setting
-  when: ashlar_nbd_port is defined
+  when: ashlar_nbd_port is defined and not ashlar_witness | bool

@@ -3,12 +3,22 @@ ashlar_node_upgrade_marker: /var/cache/ashlar.upgrading
 # Always a list: with a string, "in" would find /dev/sda in /dev/sdaa.
 ashlar_node_erasable: >-
   {{ ashlar_erase_devices | regex_findall('[^][,"\x27\s]+') if ashlar_erase_devices is string else ashlar_erase_devices or [] }}
-ashlar_node_rdma_addresses: "{{ ashlar_rdma_addresses | default([]) | map('string') | map('trim', '[] ') | unique | list }}"
-ashlar_node_devices_declared: "{{ ashlar_disks | selectattr('device', 'defined') | list }}"
+ashlar_node_servers: >-
+  {{ groups['ashlar_nodes'] | zip(groups['ashlar_nodes'] | map('extract', hostvars) | map(attribute='ashlar_witness', default=false) | map('bool'))
+     | rejectattr('1') | map('first') | list }}
+ashlar_node_sites: "{{ ashlar_node_servers | map('extract', hostvars) | map(attribute='ashlar_site', default='') | select | unique | list }}"
+# A witness ignores the group's variables about disks and portals.
+ashlar_node_rdma_addresses: >-
+  {{ [] if ashlar_witness | bool else ashlar_rdma_addresses | default([]) | map('string') | map('trim', '[] ') | unique | list }}
+ashlar_node_data_disks: "{{ [] if ashlar_witness | bool else ashlar_disks }}"
+ashlar_node_disks: "{{ [] if ashlar_witness | bool else ashlar_disks + ashlar_index_disks }}"
+ashlar_node_classes: "{{ ashlar_node_data_disks | selectattr('class', 'defined') | items2dict(key_name='path', value_name='class') }}"
+ashlar_node_indexes: "{{ ashlar_node_data_disks | selectattr('index', 'defined') | items2dict(key_name='path', value_name='index') }}"
+ashlar_node_devices_declared: "{{ ashlar_node_disks | selectattr('device', 'defined') | list }}"
 ashlar_node_any_new: "{{ ansible_play_hosts | map('extract', hostvars, ['ashlar_node_file', 'stat', 'exists']) | reject | list | length > 0 }}"
 ashlar_node_paths_and_parents: |-
   {% set paths = [] %}
-  {% for disk in ashlar_disks %}
+  {% for disk in ashlar_node_disks %}
   {% set names = disk.path.split('/') | select | list %}
   {% for name in names %}
   {% set _ = paths.append('/' + names[: loop.index] | join('/')) %}

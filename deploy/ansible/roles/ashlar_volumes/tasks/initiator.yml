@@ -28,6 +28,16 @@
       is_secret: true
   when: "'chap_secret' in initiator and ashlar_volumes_host.json.chap | default('NONE') == 'NONE'"
 
+- name: Set its site
+  ansible.builtin.include_tasks: request.yml
+  vars:
+    request:
+      what: Set the site of {{ initiator.name }}
+      method: PUT
+      url: "{{ ashlar_volumes_host.url }}/settings"
+      body: {site: "{{ initiator.site | string }}"}
+  when: "'site' in initiator and ashlar_volumes_host.json.site | default('') != initiator.site | string"
+
 - name: Map its volumes
   ansible.builtin.include_tasks: request.yml
   vars:

@@ -17,6 +17,17 @@
       body_format: json
       status_code: [200, 201, 204]
   block:
+    - name: Apply the preferred site
+      ansible.builtin.include_tasks: preferred_site.yml
+      when: ashlar_preferred_site | string | length > 0
+
+    - name: Apply the pools
+      ansible.builtin.include_tasks: pool.yml
+      loop: "{{ ashlar_pools }}"
+      loop_control:
+        loop_var: pool
+        label: "{{ pool.name }}"
+
     - name: Apply the volumes
       ansible.builtin.include_tasks: volume.yml
       loop: "{{ ashlar_volumes }}"

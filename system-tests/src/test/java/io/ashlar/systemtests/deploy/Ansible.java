@@ -56,7 +56,19 @@ final class Ansible {
         declare(server, id, disks);
     }
 
-    private void declare(Server server, Object id, List<Object> disks) {
+    void witness(Server server, int id) {
+        nodes.put(
+                server.name(),
+                Map.of(
+                        "ansible_host",
+                        server.address(),
+                        "ashlar_node_id",
+                        id,
+                        "ashlar_witness",
+                        true));
+    }
+
+    void declare(Server server, Object id, List<Object> disks) {
         nodes.put(
                 server.name(),
                 Map.of(

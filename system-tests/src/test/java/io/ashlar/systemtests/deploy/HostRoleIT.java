@@ -22,29 +22,16 @@ import org.junit.jupiter.api.Test;
 final class HostRoleIT {
     private static final String ATTACH = "ashlar_host_attach=yes";
 
-    /** Rounds of verified writes, each with other data, until /run/stop exists. */
-    private static final String LOAD =
-            """
-            cat > /run/load << 'END'
-            round=0
-            until [ -e /run/stop ]; do
-                round=$((round + 1))
-                fio --name=verify --filename=$(echo /dev/disk/by-id/dm-uuid-mpath-*) --size=1m --direct=1 --ioengine=libaio \\
-                    --rw=randwrite --bs=4k --iodepth=4 --verify=crc32c --verify_fatal=1 --randseed=$round || exit 1
-                echo >> /run/rounds
-            done
-            END
-            touch /run/rounds && systemd-run --unit=load --remain-after-exit sh /run/load
-            """;
-
     private static final Servers SERVERS = new Servers();
     private static InstalledCluster cluster;
     private static Server host;
+    private static FioHost linux;
 
     @BeforeAll
     static void boot() throws Exception {
         cluster = new InstalledCluster(SERVERS, 1, 1, 1);
         host = SERVERS.bootVirtualMachine("app", 9);
+        linux = new FioHost(SERVERS, host);
         cluster.ansible().host(host);
         cluster.ansible().set("ashlar_host_portal_pattern", "^203[.]");
         cluster.ansible().set("ansible_timeout", 60);
@@ -56,33 +43,11 @@ final class HostRoleIT {
     }
 
     private static String ssh(String script) throws Exception {
-        return SERVERS.ssh(host, script).orThrow().output();
+        return linux.ssh(script);
     }
 
     private static Program.Result applyRole(String variables) throws Exception {
         return cluster.ansible().play("install.yml", "--tags", "hosts", "-e", variables);
-    }
-
-    private static void awaitReadyPaths(int count) throws Exception {
-        Waiting.until(
-                count + " paths are ready",
-                InstalledCluster.TIMEOUT,
-                () ->
-                        ssh("multipath -ll")
-                                        .lines()
-                                        .filter(line -> line.contains("active ready running"))
-                                        .count()
-                                == count,
-                () -> ssh("multipath -ll; lsblk; journalctl -n 50"));
-    }
-
-    private static void awaitRounds() throws Exception {
-        int wanted = Integer.parseInt(ssh("wc -l < /run/rounds").strip()) + 2;
-        Waiting.until(
-                "the load goes on",
-                InstalledCluster.TIMEOUT,
-                () -> Integer.parseInt(ssh("wc -l < /run/rounds").strip()) >= wanted,
-                () -> ssh("journalctl -u load -n 50; multipath -ll"));
     }
 
     private static List<String> nvmePaths() throws Exception {
@@ -105,7 +70,7 @@ final class HostRoleIT {
     @Order(2)
     void theVolumeGetsAMapAndOtherDisksDoNot() throws Exception {
         applyRole(ATTACH).orThrow();
-        awaitReadyPaths(3);
+        linux.awaitReadyPaths(3);
         assertThat(ssh("multipath -ll"))
                 .containsOnlyOnce("ASHLAR,Volume")
                 .contains("queue_if_no_path", "prio=50");
@@ -118,20 +83,17 @@ final class HostRoleIT {
     @Test
     @Order(3)
     void aVerifyingLoadSurvivesTheRestartOfTheOwnerAndItsCrash() throws Exception {
-        ssh(LOAD);
+        linux.startLoad();
         for (String command :
                 List.of("systemctl restart ashlar", "systemctl kill --signal=KILL ashlar")) {
-            awaitRounds();
+            linux.awaitRounds();
             cluster.ssh(cluster.ashlar("volume show load").path("owner").asInt(), command);
-            awaitRounds();
+            linux.awaitRounds();
             cluster.awaitHealthy();
-            awaitReadyPaths(3);
+            linux.awaitReadyPaths(3);
         }
-        awaitRounds();
-        ssh(
-                "touch /run/stop; while [ $(systemctl show -P SubState load) = running ]; do sleep 1; done");
-        assertThat(ssh("systemctl show -P Result load")).isEqualTo("success\n");
-        assertThat(ssh("dmesg")).doesNotContainPattern("I/O error.* dm-");
+        linux.awaitRounds();
+        linux.stopLoadAndVerify();
     }
 
     @Test
@@ -139,7 +101,7 @@ final class HostRoleIT {
     void aVolumeThatIsMappedLaterGetsAMapWithoutTheRole() throws Exception {
         cluster.ashlar("volume create later --size 16MiB --any-host");
         ssh("iscsiadm -m session --rescan");
-        awaitReadyPaths(6);
+        linux.awaitReadyPaths(6);
     }
 
     @Test
@@ -164,7 +126,7 @@ final class HostRoleIT {
 
         ssh("umount /mnt");
         applyRole(ATTACH).orThrow();
-        awaitReadyPaths(6);
+        linux.awaitReadyPaths(6);
     }
 
     @Test
@@ -187,6 +149,6 @@ final class HostRoleIT {
                                 .anyMatch(id -> !before.contains(id)));
         ssh("systemctl is-system-running --wait || true");
         assertThat(nvmePaths()).containsExactlyInAnyOrder(selected);
-        awaitReadyPaths(6);
+        linux.awaitReadyPaths(6);
     }
 }

@@ -221,7 +221,12 @@ final class InventoryIT {
 
     @Test
     void theExampleInventoriesAreAccepted() throws Exception {
-        for (String name : List.of("three-nodes.yml", "twelve-nodes-in-racks.yml")) {
+        for (String name :
+                List.of(
+                        "three-nodes.yml",
+                        "twelve-nodes-in-racks.yml",
+                        "two-servers.yml",
+                        "two-sites.yml")) {
             Path inventory = Packages.HOME.resolve("deploy/ansible/inventories").resolve(name);
             ansible.play(
                             inventory,

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -25,6 +26,10 @@ final class Servers implements AutoCloseable {
     private static final Path SCRIPTS = Packages.HOME.resolve("system-tests/src/test/servers");
     private static final String NETWORK = "203.0.113.";
     private static final String SWITCH = "ashlar-sw-" + ProcessHandle.current().pid();
+
+    /** EXT4_IOC_SHUTDOWN, without a flush of the log or the data. */
+    private static final String SHUT_DOWN_EXT4 =
+            "import fcntl, os, sys; fcntl.ioctl(os.open(sys.argv[1], 0), 0x8004587D, (2).to_bytes(4, sys.byteorder))";
 
     /** A booted server, with the block devices that it sees. */
     record Server(String name, String address, Path root, List<String> disks) {
@@ -41,6 +46,8 @@ final class Servers implements AutoCloseable {
             Path.of(System.getProperty("ashlar.servers", Packages.TARGET + "/servers"));
     private final Path directory = Packages.TARGET.resolve("deploy");
     private final Deque<Step> cleanUp = new ArrayDeque<>();
+    private final Map<Server, List<String>> commands = new HashMap<>();
+    private final Map<Server, Process> machines = new HashMap<>();
 
     private static String ipv6(String address) {
         return address.replace(NETWORK, "2001:db8::");
@@ -187,10 +194,35 @@ final class Servers implements AutoCloseable {
         run("losetup", "--set-capacity", disk);
     }
 
+    /**
+     * Its link goes down, its data disks lose what is not flushed, and its processes are killed.
+     */
+    void cutPower(Server server, String... mountPoints) throws IOException, InterruptedException {
+        ip("-n " + SWITCH + " link set " + server.name() + " down");
+        Process machine = machines.get(server);
+        ProcessHandle init =
+                machine.descendants()
+                        .filter(process -> process.info().command().orElse("").endsWith("/systemd"))
+                        .findFirst()
+                        .orElseThrow();
+        for (String mountPoint : mountPoints) {
+            run("python3", "-c", SHUT_DOWN_EXT4, "/proc/" + init.pid() + "/root" + mountPoint);
+        }
+        init.destroyForcibly();
+        Waiting.until(server.name() + " is off", TIMEOUT, () -> !machine.isAlive());
+    }
+
+    void powerOn(Server server) throws IOException, InterruptedException {
+        ip("-n " + SWITCH + " link set " + server.name() + " up");
+        start(server, commands.get(server));
+    }
+
     private Server start(Server server, List<String> command)
             throws IOException, InterruptedException {
         Path log = directory.resolve(server.name() + ".log");
         Process machine = Program.start(Map.of(), command, log, log);
+        commands.put(server, command);
+        machines.put(server, machine);
         cleanUp.push(() -> {
             machine.destroy(); // powers it off
             if (!machine.waitFor(Duration.ofMinutes(2))) {
