@@ -68,7 +68,7 @@ public final class PoolOperations {
         int inSyncMin =
                 Objects.requireNonNullElse(
                         request.inSyncMin(), Topology.defaultMinimum(layout, replicas));
-        if (groups < 1 || groups > Limits.GROUPS_PER_POOL_MAX) {
+        if (groups < 1 || groups > Limits.GROUPS_PER_POOL_MAX || Integer.bitCount(groups) != 1) {
             throw ControlException.invalid(
                     groups + " placement groups",
                     "give a power of two up to " + Limits.GROUPS_PER_POOL_MAX);

@@ -66,6 +66,7 @@ class ProjectIsolationTest extends ProjectFixture {
                             "{'stream':'" + STREAM + "','bytes':1048576,'resume':true}"),
                     Map.entry("FinishImport", "{'stream':'" + STREAM + "'}"),
                     Map.entry("CreateHost", "{'name':'new'}"),
+                    Map.entry("HostSettings", "{'site':''}"),
                     Map.entry("CreateHostGroup", "{'name':'$group'}"),
                     Map.entry("HostChap", "{'secret':'correct-horse-1'}"),
                     Map.entry(
