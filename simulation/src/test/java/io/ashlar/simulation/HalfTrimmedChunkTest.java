@@ -10,6 +10,7 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.PgRules;
+import io.ashlar.simulation.coding.FirstChunk;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.List;

@@ -1,9 +1,5 @@
 package io.ashlar.simulation;
 
-import io.ashlar.replication.PgReply;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Map;
 import static io.ashlar.simulation.world.SimWorld.MILLI;
 import static io.ashlar.simulation.world.SimWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +8,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.iscsi.rules.SessionRules;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.healing.HealingRules;
+import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRules;
 import io.ashlar.simulation.initiator.HostStyle;
 import io.ashlar.simulation.links.Served;
@@ -19,7 +16,10 @@ import io.ashlar.volume.rules.FenceRules;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -46,7 +46,7 @@ final class LayoutsTest {
     }
 
     private SimulatedCluster cluster;
-private ScriptedVolume volume;
+    private ScriptedVolume volume;
     private List<NodeId> east;
     private List<NodeId> west;
     private List<NodeId> witness;
@@ -85,30 +85,55 @@ private ScriptedVolume volume;
         losses.forEach(this::lose);
 
         List<NodeId> serving = serving(losses);
-cluster.world().runFor(PAUSE_MAX);
-for (int period = 0; period < 3; period++) {
-assertThat(writers()).as("period %s", period).containsExactlyInAnyOrderElementsOf(serving);
-Set<String> served = Served.during(cluster, PERIOD);
-if (serving.isEmpty()) { assertThat(served).isEmpty(); } else {
-assertThat(cluster.volumes()).allMatch(id -> serving.contains(cluster.owner(id))); } }
-healAndVerify();
+        cluster.world().runFor(PAUSE_MAX);
+        for (int period = 0; period < 3; period++) {
+            assertThat(writers())
+                    .as("period %s", period)
+                    .containsExactlyInAnyOrderElementsOf(serving);
+            Set<String> served = Served.during(cluster, PERIOD);
+            if (serving.isEmpty()) {
+                assertThat(served).isEmpty();
+            } else {
+                assertThat(cluster.volumes()).allMatch(id -> serving.contains(cluster.owner(id)));
+            }
+        }
+        healAndVerify();
     }
 
     private List<NodeId> serving(List<Loss> losses) {
-if (Collections.disjoint(losses, List.of(Loss.EAST, Loss.WEST, Loss.EAST_WEST))) { return Stream.concat(east.stream(), west.stream()).toList(); }
-if (Collections.disjoint(losses, List.of(Loss.EAST, Loss.WITNESS, Loss.EAST_WITNESS))) { return east; }
-return Collections.disjoint(losses, List.of(Loss.WEST, Loss.WITNESS, Loss.WEST_WITNESS)) ? west : List.of(); }
+        if (Collections.disjoint(losses, List.of(Loss.EAST, Loss.WEST, Loss.EAST_WEST))) {
+            return Stream.concat(east.stream(), west.stream()).toList();
+        }
+        if (Collections.disjoint(losses, List.of(Loss.EAST, Loss.WITNESS, Loss.EAST_WITNESS))) {
+            return east;
+        }
+        return Collections.disjoint(losses, List.of(Loss.WEST, Loss.WITNESS, Loss.WEST_WITNESS))
+                ? west
+                : List.of();
+    }
 
-/** The servers whose writes to all groups succeed at once. Simulated hosts stall at random, and so cannot tell. */
-private List<NodeId> writers() {
-Map<NodeId, List<AtomicReference<PgReply>>> replies = new TreeMap<>();
-Stream.concat(east.stream(), west.stream()).filter(cluster::isUp).forEach(node ->
-replies.put(node, List.of(volume.start(node, volume.writeOf(0)), volume.start(node, volume.writeOf(1)))));
-cluster.world().runFor(SECOND / 2);
-replies.values().removeIf(ofNode -> !ofNode.stream().allMatch(reply -> reply.get() instanceof PgReply.Done));
-return List.copyOf(replies.keySet()); }
+    /**
+     * The servers whose writes to all groups succeed at once. Simulated hosts stall at random, and
+     * so cannot tell.
+     */
+    private List<NodeId> writers() {
+        Map<NodeId, List<AtomicReference<PgReply>>> replies = new TreeMap<>();
+        Stream.concat(east.stream(), west.stream())
+                .filter(cluster::isUp)
+                .forEach(node ->
+                        replies.put(
+                                node,
+                                List.of(
+                                        volume.start(node, volume.writeOf(0)),
+                                        volume.start(node, volume.writeOf(1)))));
+        cluster.world().runFor(SECOND / 2);
+        replies.values()
+                .removeIf(ofNode ->
+                        !ofNode.stream().allMatch(reply -> reply.get() instanceof PgReply.Done));
+        return List.copyOf(replies.keySet());
+    }
 
-@ParameterizedTest
+    @ParameterizedTest
     @MethodSource("layouts")
     void thePreferredSideContinuesIfOnlyTheLinkFails(Options.Cluster shape) {
         assertThat(seeds()).allMatch(seed -> eastContinues(seed, shape, PgRules.ALL));
@@ -133,7 +158,7 @@ return List.copyOf(replies.keySet()); }
         lose(Loss.EAST_WEST);
         cluster.log().handOver(cluster.nodes().get((int) seed % shape.nodes()));
         cluster.world().runFor(PAUSE_MAX);
-return writers().equals(east)
+        return writers().equals(east)
                 && cluster.newest().placementGroups().values().stream()
                         .allMatch(group -> group.members().keySet().equals(Set.copyOf(east)));
     }
@@ -149,7 +174,7 @@ return writers().equals(east)
         east.forEach(cluster::restart);
 
         assertThat(Served.during(cluster, 30 * SECOND)).isEmpty();
-assertThat(writers()).isEmpty();
+        assertThat(writers()).isEmpty();
         healAndVerify();
     }
 
@@ -173,7 +198,7 @@ assertThat(writers()).isEmpty();
                 cluster.nodes(),
                 witness,
                 (from, to) -> cluster.network().slowDown(from, to, 50 * MILLI));
-        
+
         cluster.world().runFor(PERIOD);
 
         for (long chunk : List.of(0L, 1L)) {
@@ -213,7 +238,7 @@ assertThat(writers()).isEmpty();
                                 SessionRules.ALL),
                         false);
         volume = new ScriptedVolume(cluster, 2, Founding.CHUNK_BYTES);
-witness = List.of(cluster.nodes().getLast());
+        witness = List.of(cluster.nodes().getLast());
         east =
                 cluster.nodes().stream()
                         .filter(node -> node.value() % 2 == 1 && !witness.contains(node))

@@ -67,7 +67,13 @@ final class ScriptedVolume {
         Arrays.fill(bytes, (byte) 7);
         Payload data = Payload.of(bytes);
         int[] checksums = Blocks.checksummed(data).checksums();
-        return new PgRequest.Write( groupOf(chunk), cluster.newest().volumes().getOrDefault(volume.id(), volume).accessEpoch(), chunk(chunk), 0, data, checksums);
+        return new PgRequest.Write(
+                groupOf(chunk),
+                cluster.newest().volumes().getOrDefault(volume.id(), volume).accessEpoch(),
+                chunk(chunk),
+                0,
+                data,
+                checksums);
     }
 
     PgReply read(NodeId by, long chunk) {

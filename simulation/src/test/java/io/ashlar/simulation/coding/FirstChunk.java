@@ -1,4 +1,4 @@
-package io.ashlar.simulation;
+package io.ashlar.simulation.coding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,7 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
+import io.ashlar.simulation.SimulatedCluster;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.Arrays;

@@ -11,7 +11,6 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.PgRules;
-import io.ashlar.simulation.FirstChunk;
 import io.ashlar.simulation.Options;
 import io.ashlar.simulation.ReplicationProgram;
 import io.ashlar.simulation.SimulatedCluster;

@@ -1,4 +1,4 @@
-package io.ashlar.simulation;
+package io.ashlar.simulation.world;
 
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDevice;
@@ -24,11 +24,7 @@ import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
-import io.ashlar.simulation.world.SimMetadata;
-import io.ashlar.simulation.world.SimProcess;
-import io.ashlar.simulation.world.SimShard;
-import io.ashlar.simulation.world.SimTransport;
-import io.ashlar.simulation.world.SimWorld;
+import io.ashlar.simulation.NodeProgram;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.HashMap;

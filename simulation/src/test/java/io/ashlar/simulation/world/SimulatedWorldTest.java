@@ -1,10 +1,13 @@
-package io.ashlar.simulation;
+package io.ashlar.simulation.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.simulation.NodeProgram;
+import io.ashlar.simulation.Options;
+import io.ashlar.simulation.RunStatistics;
+import io.ashlar.simulation.Simulation;
 import io.ashlar.simulation.faults.FaultInjector;
 import io.ashlar.simulation.faults.FaultKind;
-import io.ashlar.simulation.world.SimNetwork;
 import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
