@@ -27,6 +27,21 @@ final class Servers implements AutoCloseable {
     private static final String NETWORK = "203.0.113.";
     private static final String SWITCH = "ashlar-sw-" + ProcessHandle.current().pid();
 
+    /** In a container, systemd ignores the disks in /etc/fstab. */
+    private static final String MOUNT_AT_BOOT =
+            """
+            cat > /etc/systemd/system/mount-disks.service << END
+            [Unit]
+            Before=ashlar.service
+            [Service]
+            Type=oneshot
+            ExecStart=/bin/mount -a
+            [Install]
+            WantedBy=multi-user.target
+            END
+            systemctl enable mount-disks
+            """;
+
     /** EXT4_IOC_SHUTDOWN, without a flush of the log or the data. */
     private static final String SHUT_DOWN_EXT4 =
             "import fcntl, os, sys; fcntl.ioctl(os.open(sys.argv[1], 0), 0x8004587D, (2).to_bytes(4, sys.byteorder))";
@@ -198,6 +213,7 @@ final class Servers implements AutoCloseable {
      * Its link goes down, its data disks lose what is not flushed, and its processes are killed.
      */
     void cutPower(Server server, String... mountPoints) throws IOException, InterruptedException {
+        ssh(server, MOUNT_AT_BOOT).orThrow();
         ip("-n " + SWITCH + " link set " + server.name() + " down");
         Process machine = machines.get(server);
         ProcessHandle init =
