@@ -1474,6 +1474,24 @@ paths:
       responses:
         '200': {description: The snapshot, content: {application/json: {schema: {$ref: '#/components/schemas/Snapshot'}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/volumes/{volume}/snapshots/{snapshot}/lock:
+    parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: lockSnapshot
+      tags: [snapshots]
+      summary: Lock a snapshot, or extend its lock.
+      description: >-
+        Until the lock ends, requests that would remove the snapshot or lower its redundancy fail with
+        `locked`. Needs format version 3.
+      x-ashlar-audit: locked snapshot {volume}@{snapshot}
+      x-ashlar-role: operator
+      x-ashlar-projects: true
+      x-ashlar-verbs: [snapshot lock]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/LockSnapshot'}}}}
+      responses:
+        '200': {description: The snapshot, content: {application/json: {schema: {$ref: '#/components/schemas/Snapshot'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/clone:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     post:
@@ -2113,6 +2131,145 @@ paths:
       x-ashlar-verbs: [token revoke]
       responses:
         '200': {description: The caller, content: {application/json: {schema: {$ref: '#/components/schemas/Identity'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/sso:
+    get:
+      operationId: showSsoOffer
+      tags: [access]
+      summary: Whether people can sign in through a provider.
+      x-ashlar-role: anyone
+      security: []
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The offer, content: {application/json: {schema: {$ref: '#/components/schemas/SsoOffer'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/sso/settings:
+    get:
+      operationId: showSso
+      tags: [access]
+      summary: The settings of single sign-on.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [sso show]
+      responses:
+        '200': {description: The settings, content: {application/json: {schema: {$ref: '#/components/schemas/SsoSettings'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: setSso
+      tags: [access]
+      summary: Set the OpenID Connect provider, and the roles of its groups.
+      description: >-
+        The node reads the provider's configuration first. Needs format version 3.
+      x-ashlar-audit: set up single sign-on with {issuer}
+      x-ashlar-role: admin
+      x-ashlar-verbs: [sso set]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SsoSettings'}}}}
+      responses:
+        '200': {description: The settings, content: {application/json: {schema: {$ref: '#/components/schemas/SsoSettings'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: deleteSso
+      tags: [access]
+      summary: Turn single sign-on off; sessions last until they expire or are revoked.
+      x-ashlar-audit: turned single sign-on off
+      x-ashlar-role: admin
+      x-ashlar-verbs: [sso off]
+      responses:
+        '204': {description: Turned off}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/sso/redirects:
+    post:
+      operationId: beginSsoInBrowser
+      tags: [access]
+      summary: Begin a sign-in with the code flow and PKCE.
+      x-ashlar-role: anyone
+      security: []
+      x-ashlar-verbs: []
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/BeginSso'}}}}
+      responses:
+        '201': {description: Where to send the browser, content: {application/json: {schema: {$ref: '#/components/schemas/SsoRedirect'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/sso/devices:
+    post:
+      operationId: beginSsoOnDevice
+      tags: [access]
+      summary: Begin a sign-in with the device flow.
+      x-ashlar-role: anyone
+      security: []
+      x-ashlar-verbs: []
+      responses:
+        '201': {description: The codes, content: {application/json: {schema: {$ref: '#/components/schemas/SsoDevice'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/sso/tokens:
+    post:
+      operationId: completeSso
+      tags: [access]
+      summary: Complete a sign-in, and get an API token.
+      description: >-
+        In the device flow it fails with `authorization_pending` or `slow_down` until the person has signed
+        in.
+      x-ashlar-audit: signed in
+      x-ashlar-role: anyone
+      security: []
+      x-ashlar-verbs: []
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CompleteSso'}}}}
+      responses:
+        '201': {description: The token with its secret, content: {application/json: {schema: {$ref: '#/components/schemas/NewToken'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/locks:
+    get:
+      operationId: showLocks
+      tags: [access]
+      summary: The cluster lock, and the changes that it delays.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [lock show, lock cancel]
+      responses:
+        '200': {description: The locks, content: {application/json: {schema: {$ref: '#/components/schemas/Locks'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    patch:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: setLocks
+      tags: [access]
+      summary: Change the cluster lock, or the longest lock of a snapshot.
+      description: >-
+        While the cluster lock is on, any request that weakens it, a schedule, a backup policy or a
+        repository fails with `delayed`, and takes effect after the delay. Needs format version 3.
+      x-ashlar-audit: changed the cluster lock
+      x-ashlar-role: admin
+      x-ashlar-verbs: [lock set]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetLocks'}}}}
+      responses:
+        '200': {description: The locks, content: {application/json: {schema: {$ref: '#/components/schemas/Locks'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/locks/changes/{change}:
+    parameters: [{name: change, in: path, required: true, description: Id of a delayed change, schema: {type: string}}]
+    delete:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: cancelDelayedChange
+      tags: [access]
+      summary: Cancel a delayed change.
+      x-ashlar-audit: cancelled delayed change {change}
+      x-ashlar-role: admin
+      x-ashlar-verbs: [lock cancel]
+      responses:
+        '204': {description: Cancelled}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/locks/release:
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: releaseLocks
+      tags: [access]
+      summary: Give this server's vote to end locks early.
+      description: >-
+        Takes only the node's local token. The locks end when a majority of the servers has voted within an
+        hour.
+      x-ashlar-audit: voted to release locks
+      x-ashlar-role: admin
+      x-ashlar-verbs: [lock release]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ReleaseLocks'}}}}
+      responses:
+        '200': {description: The missing votes, content: {application/json: {schema: {$ref: '#/components/schemas/Released'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/recovery:
     get:
@@ -3635,6 +3792,7 @@ components:
         ownBytes: {type: [integer, 'null'], format: int64, description: Upper bound of the space unique to it; the ashlar command computes it on request}
         volumeIdentity: {type: [string, 'null'], format: uuid, description: 'If that volume was deleted with defer, the field volume is id:IDENTITY'}
         labels: {type: [object, 'null'], additionalProperties: {type: string}}
+        lockedUntil: {type: [string, 'null'], format: date-time, description: The lock lasts at least until then}
     SpacePart:
       type: object
       required: [bytes]
@@ -3713,6 +3871,7 @@ components:
         done: {type: string, format: date-time, description: The most recent scheduled time that has been processed}
         next: {type: string, format: date-time, description: When the next snapshot is due}
         surplus: {type: [integer, 'null'], description: Number of snapshots beyond the retention count; they are deleted when the next one is taken}
+        lockSeconds: {type: [integer, 'null'], format: int64, description: 'How long each of its snapshots is locked'}
     SetSchedule:
       type: object
       additionalProperties: false
@@ -3721,6 +3880,7 @@ components:
         everySeconds: {type: [integer, 'null'], format: int64, description: 'Whole minutes, up to 366 days'}
         atSeconds: {type: [integer, 'null'], format: int64, description: 0 if absent}
         keep: {type: [integer, 'null']}
+        lockSeconds: {type: [integer, 'null'], format: int64, description: 'How long to lock each snapshot; unchanged if absent. Needs format version 3'}
     BackupRepository:
       type: object
       required: [name, url]
@@ -3733,6 +3893,8 @@ components:
         credentialChain: {type: [boolean, 'null']}
         virtualHost: {type: [boolean, 'null']}
         isCreated: {type: [boolean, 'null'], description: 'Only in the response to a change: whether the location had no repository'}
+        objectLockSeconds: {type: [integer, 'null'], format: int64}
+        asOf: {type: [string, 'null'], format: date-time}
     SetBackupRepository:
       type: object
       x-ashlar-secret: true
@@ -3749,6 +3911,8 @@ components:
         credentialChain: {type: [boolean, 'null'], description: 'In place of an access key, each node finds credentials as the AWS SDK does. Needs format version 3'}
         virtualHost: {type: [boolean, 'null'], description: 'Address the bucket as BUCKET.HOST of the endpoint. Needs format version 3'}
         create: {type: [boolean, 'null'], description: 'Create an empty repository even if the cluster knows the name'}
+        objectLockSeconds: {type: [integer, 'null'], format: int64, description: 'How long S3 Object Lock keeps all objects after each backup; unchanged if absent. Needs format version 3'}
+        asOf: {type: [string, 'null'], format: date-time, description: 'Only read the versions of objects that existed at this time. Needs format version 3'}
     RepositoryCheck:
       type: object
       required: [node]
@@ -4352,3 +4516,108 @@ components:
       properties:
         end: {type: integer, format: int64, description: 'The offset at which the range ends'}
         sha256: {type: string, description: 'Of the offset and the data of each block that is not all zeros'}
+    LockSnapshot:
+      type: object
+      additionalProperties: false
+      properties:
+        seconds: {type: [integer, 'null'], format: int64, description: 'From now'}
+        until: {type: [string, 'null'], format: date-time, description: In place of seconds}
+    Locks:
+      type: object
+      required: [lockSecondsMax, delaySeconds, trashSecondsMin, lockedSnapshots, changes, votes]
+      properties:
+        lockSecondsMax: {type: integer, format: int64, description: The longest lock of a snapshot or a repository}
+        delaySeconds: {type: integer, format: int64, description: Of changes that weaken protection; 0 while the cluster lock is off}
+        trashSecondsMin: {type: integer, format: int64, description: The least time in the trash}
+        lockedSnapshots: {type: integer}
+        changes: {type: array, items: {$ref: '#/components/schemas/DelayedChange'}}
+        votes: {type: array, items: {$ref: '#/components/schemas/ReleaseVote'}}
+    DelayedChange:
+      type: object
+      required: [id, description, due]
+      properties:
+        id: {type: integer, format: int64}
+        description: {type: string}
+        due: {type: string, format: date-time}
+    ReleaseVote:
+      type: object
+      required: [node, expires]
+      properties:
+        node: {type: integer}
+        volume: {type: [string, 'null'], description: 'Absent for all locks'}
+        expires: {type: string, format: date-time}
+    SetLocks:
+      type: object
+      additionalProperties: false
+      properties:
+        lockSecondsMax: {type: [integer, 'null'], format: int64, description: 'Unchanged if absent'}
+        delaySeconds: {type: [integer, 'null'], format: int64, description: 'Up to 30 days; 0 turns the cluster lock off'}
+        trashSecondsMin: {type: [integer, 'null'], format: int64, description: 'Needs a delay'}
+    ReleaseLocks:
+      type: object
+      additionalProperties: false
+      properties:
+        volume: {type: [string, 'null'], description: 'End the locks of this volume and its snapshots'}
+        all: {type: [boolean, 'null'], description: 'End all locks, and the cluster lock'}
+    Released:
+      type: object
+      required: [missingVotes]
+      properties:
+        missingVotes: {type: integer, description: 0 if the locks have ended}
+    SsoOffer:
+      type: object
+      required: [isOn]
+      properties:
+        isOn: {type: boolean}
+    SsoSettings:
+      type: object
+      additionalProperties: false
+      properties:
+        issuer: {type: [string, 'null'], description: 'The URL of the provider'}
+        clientId: {type: [string, 'null'], description: 'Of a public client'}
+        caCertificates: {type: [string, 'null'], description: 'In PEM format; the CAs that each node trusts if absent'}
+        groupsClaim: {type: [string, 'null'], description: 'The claim of the ID token that lists groups; groups if absent'}
+        sessionSeconds: {type: [integer, 'null'], format: int64, description: '12 hours if absent'}
+        grants: {type: [array, 'null'], items: {$ref: '#/components/schemas/SsoGrant'}}
+    SsoGrant:
+      type: object
+      additionalProperties: false
+      properties:
+        group: {type: [string, 'null']}
+        role: {type: [string, 'null'], description: 'admin, operator or viewer'}
+        project: {type: [string, 'null'], description: 'Absent for the whole cluster'}
+    BeginSso:
+      type: object
+      additionalProperties: false
+      properties:
+        redirectUri: {type: [string, 'null'], description: 'The URL of the console, as registered with the provider'}
+    SsoRedirect:
+      type: object
+      x-ashlar-secret: true
+      required: [url, state, nonce, verifierSecret]
+      properties:
+        url: {type: string}
+        state: {type: string, description: The browser must come back with it}
+        nonce: {type: string}
+        verifierSecret: {type: string, description: The PKCE code verifier}
+    SsoDevice:
+      type: object
+      x-ashlar-secret: true
+      required: [deviceSecret, userCode, url, intervalSeconds, expiresSeconds]
+      properties:
+        deviceSecret: {type: string}
+        userCode: {type: string}
+        url: {type: string, description: Where the person signs in}
+        intervalSeconds: {type: integer, format: int64}
+        expiresSeconds: {type: integer, format: int64}
+    CompleteSso:
+      type: object
+      x-ashlar-secret: true
+      additionalProperties: false
+      properties:
+        deviceSecret: {type: [string, 'null'], description: 'In the device flow'}
+        codeSecret: {type: [string, 'null'], description: 'In the code flow, with the next three'}
+        verifierSecret: {type: [string, 'null']}
+        nonce: {type: [string, 'null']}
+        redirectUri: {type: [string, 'null']}
+        project: {type: [string, 'null'], description: 'The project to work in; by default the whole cluster, or the first project that is granted'}

@@ -124,6 +124,11 @@ public final class Repository implements AutoCloseable {
         return series(new UUID(0, 0)).tryToDelete(name);
     }
 
+    /** See {@link ObjectStore#extendLocks}. */
+    public void extendLocks(Runnable onProgress) {
+        store.extendLocks(onProgress);
+    }
+
     public Series series(UUID id) {
         return new Series(this, store, key, id, SERIES + "/" + id);
     }

@@ -175,7 +175,8 @@ public final class ApplyBenchmark {
                         state.projects(),
                         state.backups(),
                         state.mirrors(),
-                        state.sites());
+                        state.sites(),
+                        state.locks());
     }
 
     public static void main(String[] arguments) {

@@ -1,6 +1,8 @@
 package io.ashlar.cli;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.access.LockCommand;
+import io.ashlar.cli.access.SsoCommand;
 import io.ashlar.cli.backup.BackupCommand;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
@@ -82,6 +84,8 @@ public final class Main implements Runnable {
                             Map.entry("key", KeyCommand.class),
                             Map.entry("recovery", RecoveryCommand.class),
                             Map.entry("token", TokenCommand.class),
+                            Map.entry("sso", SsoCommand.class),
+                            Map.entry("lock", LockCommand.class),
                             Map.entry("project", ProjectCommand.class),
                             Map.entry("login", LoginCommand.class),
                             Map.entry("logout", LoginCommand.Logout.class),

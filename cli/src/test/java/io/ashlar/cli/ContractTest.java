@@ -118,6 +118,10 @@ class ContractTest {
             answer = "{\"role\": \"source\", \"pendingPoints\": []}";
         } else if (path.startsWith("/v1/mirrors/web")) {
             answer = "{\"role\": \"destination\", \"verified\": \"2026-12-01T00:00:00Z\"}";
+        } else if (path.equals("/v1/locks")) {
+            answer = "{\"changes\": [{\"id\": 7}], \"votes\": []}";
+        } else if (path.equals("/v1/sso/settings")) {
+            answer = "{\"grants\": []}";
         } else if (path.endsWith("/check")) {
             answer = "[]";
         } else if (path.equals("/v1/paths")) {

@@ -6,7 +6,9 @@ import io.ashlar.control.access.JoinOperations;
 import io.ashlar.control.access.JoinTokenOperations;
 import io.ashlar.control.access.JoinTokens;
 import io.ashlar.control.access.KeyOperations;
+import io.ashlar.control.access.LockOperations;
 import io.ashlar.control.access.PeerAuthenticator;
+import io.ashlar.control.access.SsoOperations;
 import io.ashlar.control.access.TokenOperations;
 import io.ashlar.control.backups.BackupOperations;
 import io.ashlar.control.backups.PolicyOperations;
@@ -93,6 +95,8 @@ public final class Operations {
     public final TokenOperations tokens;
     public final JoinTokenOperations joinTokens;
     public final JoinOperations joins;
+    public final SsoOperations sso;
+    public final LockOperations locks;
     public final ProjectOperations projects;
 
     public final SnapshotContents contents;
@@ -165,6 +169,8 @@ public final class Operations {
         tokens = new TokenOperations(control, security);
         joinTokens = new JoinTokenOperations(control, self, peers, security, issued);
         joins = new JoinOperations(control, local, security, issued);
+        sso = new SsoOperations(control, self, security);
+        locks = new LockOperations(control, self, security.isPresent());
         projects = new ProjectOperations(control);
 
         contents = new SnapshotContents(control, local.groups(), throttle);

@@ -169,7 +169,11 @@ public final class ApiServer implements AutoCloseable {
         }
         Caller caller;
         try {
-            caller = api.authenticate(presented(request));
+            caller =
+                    api.isPublic(method, path)
+                            ? new Caller(
+                                    request.remotePeer().host(), "", "", new Caller.Anonymous())
+                            : api.authenticate(presented(request));
         } catch (ControlException e) {
             refusals.accept(request.remotePeer().host() + ": " + e.getMessage());
             refuse(request, response, method, e);

@@ -21,6 +21,7 @@ import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.jobs.JobBoard;
 import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.locks.LockBook;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.mirrors.MirrorBook;
 import io.ashlar.metadata.model.Command;
@@ -83,7 +84,8 @@ final class FakeLog {
                         Projects.EMPTY,
                         BackupBook.EMPTY,
                         MirrorBook.EMPTY,
-                        SiteBook.EMPTY));
+                        SiteBook.EMPTY,
+                        LockBook.EMPTY));
     }
 
     ControlState newest() {
@@ -182,7 +184,8 @@ final class FakeLog {
                         state.projects(),
                         state.backups(),
                         state.mirrors(),
-                        state.sites()));
+                        state.sites(),
+                        state.locks()));
         world.nodes.values().forEach(node -> node.metadata.onAppended());
     }
 

@@ -51,6 +51,12 @@ public interface ObjectStore extends AutoCloseable {
     /** Removes a directory that holds only empty directories, if the store has directories. */
     default void deleteDirectory(String directory) {}
 
+    /** Throws unless the store enforces the object locks that it was opened with, if any. */
+    default void checkLocks() {}
+
+    /** Keeps all objects locked for the store's period, if it has one. */
+    default void extendLocks(Runnable onProgress) {}
+
     @Override
     void close();
 }

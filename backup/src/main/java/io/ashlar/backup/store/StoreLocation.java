@@ -5,6 +5,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
@@ -29,13 +31,28 @@ public record StoreLocation(
      * @param sessionToken of temporary credentials; empty for none
      * @param usesCredentialChain whether the SDK finds the credentials, in place of an access key
      * @param usesVirtualHost whether the bucket is a part of the endpoint's host name
+     * @param objectLockSeconds how long objects stay locked after each backup; 0 for no locks
+     * @param asOfMillis if not 0, the repository is only read, as it was at that time
      */
     public record Options(
-            Secret sessionToken, boolean usesCredentialChain, boolean usesVirtualHost) {
+            Secret sessionToken,
+            boolean usesCredentialChain,
+            boolean usesVirtualHost,
+            long objectLockSeconds,
+            long asOfMillis) {
         public static final Options NONE = new Options(Secret.of(""), false, false);
 
+        /** Without locks, and as it is now. */
+        public Options(Secret sessionToken, boolean usesCredentialChain, boolean usesVirtualHost) {
+            this(sessionToken, usesCredentialChain, usesVirtualHost, 0, 0);
+        }
+
         private boolean isGiven() {
-            return sessionToken.length() > 0 || usesCredentialChain || usesVirtualHost;
+            return sessionToken.length() > 0
+                    || usesCredentialChain
+                    || usesVirtualHost
+                    || objectLockSeconds != 0
+                    || asOfMillis != 0;
         }
     }
 
@@ -68,6 +85,7 @@ public record StoreLocation(
         } else {
             checkCredentials(accessKeyId, secretAccessKey, options);
             checkServer(endpoint, region, options);
+            checkLock(options);
         }
     }
 
@@ -106,6 +124,19 @@ public record StoreLocation(
         }
     }
 
+    private static void checkLock(Options options) {
+        if (options.objectLockSeconds < 0
+                || options.objectLockSeconds > Duration.ofDays(3660).toSeconds()) {
+            throw StorageException.invalid(
+                    "the object lock's period is invalid", "give up to 3660 days");
+        }
+        if (options.asOfMillis < 0 || (options.asOfMillis != 0 && options.objectLockSeconds != 0)) {
+            throw StorageException.invalid(
+                    "a repository as of an earlier time is only read",
+                    "give a time after 1970, and no object lock");
+        }
+    }
+
     private static boolean isEndpoint(String text) {
         try {
             URI uri = new URI(text);
@@ -141,6 +172,10 @@ public record StoreLocation(
             return new DirectoryStore(Path.of(url).normalize(), pace);
         }
         String prefix = s3.group(2).isEmpty() ? "" : s3.group(2).substring(1) + "/";
-        return new S3Store(S3Clients.create(this, pace, environment), s3.group(1), prefix, url);
+        var bucket =
+                new S3Bucket(S3Clients.create(this, pace, environment), s3.group(1), prefix, url);
+        return options.asOfMillis == 0
+                ? new S3Store(bucket, options.objectLockSeconds)
+                : new S3History(bucket, Instant.ofEpochMilli(options.asOfMillis));
     }
 }

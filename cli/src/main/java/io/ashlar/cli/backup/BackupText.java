@@ -23,7 +23,8 @@ final class BackupText {
 
     static String repositories(List<Schemas.BackupRepository> repositories) {
         Table table = new Table("REPOSITORY", "URL", "ENDPOINT");
-        repositories.forEach(each -> table.row(each.name(), each.url(), orDash(each.endpoint())));
+        repositories.forEach(each ->
+                table.row(each.name(), each.url() + options(each), orDash(each.endpoint())));
         return repositories.isEmpty()
                 ? "there is no repository; add one with 'ashlar backup repository add'\n"
                 : table.render();
@@ -222,5 +223,14 @@ final class BackupText {
 
     private static String orDash(@Nullable String text) {
         return Objects.requireNonNullElse(text, "-");
+    }
+
+    private static String options(Schemas.BackupRepository repository) {
+        if (repository.asOf() != null) {
+            return " (as of " + repository.asOf() + ")";
+        }
+        return repository.objectLockSeconds() == null
+                ? ""
+                : " (locked " + TimeSpan.format(repository.objectLockSeconds()) + ")";
     }
 }

@@ -7,12 +7,11 @@ import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.OutputFiles;
 import io.ashlar.cli.common.PrivateFile;
 import io.ashlar.cli.common.SecretFile;
+import io.ashlar.cli.common.TextFile;
 import io.ashlar.common.Reason;
 import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.crypt.Secret;
-import io.ashlar.common.files.SavedText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -20,12 +19,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that, with its URL, open a repository. */
 final class LocationOptions {
-    private static final int FILE_BYTES_MAX = 1 << 20;
 
     @Option(
             names = "--key-file",
@@ -84,6 +83,13 @@ final class LocationOptions {
             description = "Address the bucket as BUCKET.HOST of the endpoint, not as HOST/BUCKET.")
     private boolean usesVirtualHost;
 
+    @Option(
+            names = "--as-of",
+            paramLabel = "TIME",
+            description =
+                    "Only read the bucket, as it was before an attack: a time such as 2026-12-17T10:00:00Z.")
+    private @Nullable Instant asOf;
+
     Path keyFile() {
         return keyFile;
     }
@@ -97,7 +103,7 @@ final class LocationOptions {
                         : variable(hasKey, "AWS_SECRET_ACCESS_KEY");
         String token =
                 tokenFile != null
-                        ? read(tokenFile).strip()
+                        ? TextFile.read(tokenFile).strip()
                         : variable(hasKey && accessKeyId == null, "AWS_SESSION_TOKEN");
         try {
             return new StoreLocation(
@@ -106,9 +112,13 @@ final class LocationOptions {
                     region,
                     id,
                     Secret.of(secret),
-                    caFile == null ? "" : read(caFile),
+                    caFile == null ? "" : TextFile.read(caFile),
                     new StoreLocation.Options(
-                            Secret.of(token), usesCredentialChain, usesVirtualHost));
+                            Secret.of(token),
+                            usesCredentialChain,
+                            usesVirtualHost,
+                            0,
+                            asOf == null ? 0 : asOf.toEpochMilli()));
         } catch (StorageException e) {
             throw CliException.usage(e.getMessage());
         }
@@ -119,7 +129,7 @@ final class LocationOptions {
     }
 
     RepositoryKey key() {
-        return RepositoryKey.parse(read(keyFile))
+        return RepositoryKey.parse(TextFile.read(keyFile))
                 .orElseThrow(() ->
                         CliException.failed(
                                 keyFile
@@ -149,15 +159,6 @@ final class LocationOptions {
         } catch (IOException e) {
             throw CliException.failed(
                     "cannot write " + keyFile + ": " + Reason.of(e) + "; choose another file");
-        }
-    }
-
-    private static String read(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            return SavedText.decode(in.readNBytes(FILE_BYTES_MAX));
-        } catch (IOException e) {
-            throw CliException.failed(
-                    "cannot read " + file + ": " + Reason.of(e) + "; correct its name or mode");
         }
     }
 }

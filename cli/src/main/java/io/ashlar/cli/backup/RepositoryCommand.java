@@ -8,7 +8,9 @@ import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.PrintableText;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,6 +42,12 @@ final class RepositoryCommand {
                             description =
                                     "If the cluster knows the name, and the URL has no repository, create an empty one.")
                     boolean create,
+            @Option(
+                            names = "--object-lock",
+                            paramLabel = "TIME",
+                            description =
+                                    "Keep all objects immutable for this long after each backup, with S3 Object Lock; 0 for no locks. Default: as before.")
+                    @Nullable String objectLock,
             @Parameters(index = "0", paramLabel = "NAME", description = "Its name in this cluster.")
                     String name,
             @Parameters(
@@ -52,6 +60,7 @@ final class RepositoryCommand {
         boolean isKeyNew = options.generateKeyIfMissing();
         String token =
                 new String(location.options().sessionToken().reveal(), StandardCharsets.UTF_8);
+        long asOf = location.options().asOfMillis();
         var request =
                 new Schemas.SetBackupRepository(
                         url,
@@ -64,7 +73,9 @@ final class RepositoryCommand {
                         token.isEmpty() ? null : token,
                         location.options().usesCredentialChain() ? true : null,
                         location.options().usesVirtualHost() ? true : null,
-                        create ? true : null);
+                        create ? true : null,
+                        connection.optionalSeconds(objectLock),
+                        asOf == 0 ? null : Instant.ofEpochMilli(asOf).toString());
         if (isKeyNew) {
             connection.warn(
                     options.keyFile()

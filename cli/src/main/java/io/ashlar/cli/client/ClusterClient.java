@@ -314,10 +314,10 @@ public final class ClusterClient {
     }
 
     private static CliException refusal(Response response) {
-        return CliException.failed(
-                response.failure()
-                        .map(failure -> failure.message() + "; " + failure.remedy())
-                        .orElse(
+        return response.failure()
+                .map(CliException::refused)
+                .orElseGet(() ->
+                        CliException.failed(
                                 "%s answered %s, which is not an Ashlar response; check the address"
                                         .formatted(response.uri(), response.status())));
     }

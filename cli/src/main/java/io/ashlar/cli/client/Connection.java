@@ -134,4 +134,8 @@ public final class Connection {
             throw usage(String.valueOf(e.getMessage()));
         }
     }
+
+    public @Nullable Long optionalSeconds(@Nullable String text) {
+        return text == null ? null : seconds(text);
+    }
 }

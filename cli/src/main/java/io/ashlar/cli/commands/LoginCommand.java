@@ -1,6 +1,7 @@
 package io.ashlar.cli.commands;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.access.DeviceSignIn;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Credentials;
 import io.ashlar.cli.client.Login;
@@ -60,15 +61,28 @@ public final class LoginCommand implements Runnable {
             description = "The token; default: ask for it, or read standard input.")
     private @Nullable String tokenFile;
 
+    @Option(
+            names = "--sso",
+            description = "Or sign in with a browser, through the cluster's provider.")
+    private boolean isSso;
+
+    @Option(
+            names = "--project",
+            paramLabel = "NAME",
+            description = "With --sso: the project to work in, if your groups have several.")
+    private @Nullable String project;
+
     @Override
     public void run() {
         ClusterTrust trust = trust();
-        String token = token();
-        ClusterClient client =
-                new ClusterClient(address, Optional.of(new Credentials(trust, token)));
-        if (client.nodes().stream().anyMatch(node -> node.getScheme().equals("http"))) {
-            throw CliException.usage("a login needs HTTPS; leave http:// out");
+        if (isSso ? tokenFile != null : project != null) {
+            throw CliException.usage("give either --token-file, or --sso and perhaps --project");
         }
+        String token =
+                isSso
+                        ? DeviceSignIn.run(client(trust, ""), project, spec.commandLine().getOut())
+                        : token();
+        ClusterClient client = client(trust, token);
         Schemas.Node[] nodes = client.get("/v1/nodes", Schemas.Node[].class);
         String urls =
                 Stream.concat(
@@ -88,6 +102,15 @@ public final class LoginCommand implements Runnable {
                             + "; name another with ASHLAR_LOGIN");
         }
         spec.commandLine().getOut().printf("logged in to %s; saved in %s%n", urls, file).flush();
+    }
+
+    private ClusterClient client(ClusterTrust trust, String token) {
+        ClusterClient client =
+                new ClusterClient(address, Optional.of(new Credentials(trust, token)));
+        if (client.nodes().stream().anyMatch(node -> node.getScheme().equals("http"))) {
+            throw CliException.usage("a login needs HTTPS; leave http:// out");
+        }
+        return client;
     }
 
     private ClusterTrust trust() {

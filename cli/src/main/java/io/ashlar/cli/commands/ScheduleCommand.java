@@ -65,7 +65,13 @@ final class ScheduleCommand {
                             paramLabel = "N",
                             required = true,
                             description = "How many of its snapshots each volume keeps.")
-                    int keep) {
+                    int keep,
+            @Option(
+                            names = "--lock",
+                            paramLabel = "TIME",
+                            description =
+                                    "Lock each snapshot for this long, for example 14d; 0 for no lock. Default: as before.")
+                    @Nullable String lock) {
         String path = PATH + "/" + ClusterClient.segment(name);
         Schemas.SetSchedule wanted =
                 new Schemas.SetSchedule(
@@ -74,7 +80,8 @@ final class ScheduleCommand {
                         at == null
                                 ? null
                                 : TimeSpan.secondsOfDay(at).orElseGet(() -> connection.seconds(at)),
-                        keep);
+                        keep,
+                        connection.optionalSeconds(lock));
         Losses losses =
                 confirmation.showsAction()
                         ? Losses.of(connection, name, path, wanted)

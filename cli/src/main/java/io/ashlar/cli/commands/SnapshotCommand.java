@@ -195,6 +195,47 @@ public final class SnapshotCommand {
         change(connection, which, new Schemas.ChangeSnapshot(null, true), "is protected");
     }
 
+    @Command(
+            name = "lock",
+            description = {
+                "Keep a snapshot until a date, whatever any token requests.",
+                "A lock can only be extended."
+            })
+    void lock(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which,
+            @Option(
+                            names = "--for",
+                            paramLabel = "TIME",
+                            description = "From now, for example 14d.")
+                    @Nullable String span,
+            @Option(
+                            names = "--until",
+                            paramLabel = "DATE",
+                            description =
+                                    "Or a date in UTC, such as 2027-01-31 or 2027-01-31T12:00:00Z.")
+                    @Nullable String until) {
+        if ((span == null) == (until == null)) {
+            throw connection.usage("give either --for or --until");
+        }
+        String end = until == null || until.contains("T") ? until : until + "T23:59:59Z";
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                which.path() + "/lock",
+                                new Schemas.LockSnapshot(connection.optionalSeconds(span), end));
+        connection.print(
+                json,
+                () ->
+                        "snapshot "
+                                + which
+                                + " is locked until "
+                                + ClusterClient.convert(json, Schemas.Snapshot.class).lockedUntil()
+                                + "\n");
+    }
+
     @Command(name = "unprotect", description = "Allow a snapshot to be deleted again.")
     void unprotect(
             @Mixin Connection connection,

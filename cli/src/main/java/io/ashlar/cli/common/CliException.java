@@ -1,5 +1,7 @@
 package io.ashlar.cli.common;
 
+import io.ashlar.api.Schemas;
+
 /** A failed command. The message says what is wrong and what to do. */
 public final class CliException extends RuntimeException {
     public static final int EXIT_OK = 0;
@@ -15,8 +17,15 @@ public final class CliException extends RuntimeException {
 
     private final int exitCode;
 
+    private final String apiCode;
+
     private CliException(int exitCode, String message) {
+        this(exitCode, message, "");
+    }
+
+    private CliException(int exitCode, String message, String apiCode) {
         super(message);
+        this.apiCode = apiCode;
         this.exitCode = exitCode;
     }
 
@@ -34,5 +43,15 @@ public final class CliException extends RuntimeException {
 
     public int exitCode() {
         return exitCode;
+    }
+
+    /** A node has refused a request. */
+    public static CliException refused(Schemas.Failure failure) {
+        return new CliException(
+                EXIT_FAILED, failure.message() + "; " + failure.remedy(), failure.code());
+    }
+
+    public boolean hasApiCode(String code) {
+        return apiCode.equals(code);
     }
 }

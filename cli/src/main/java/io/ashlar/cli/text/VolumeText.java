@@ -58,7 +58,7 @@ public final class VolumeText {
                     ByteSize.format(snapshot.bytes()),
                     snapshot.ownBytes() == null ? "-" : ByteSize.format(snapshot.ownBytes()),
                     snapshot.created(),
-                    snapshot.isProtected() ? "yes" : "no",
+                    protection(snapshot),
                     snapshot.clones().isEmpty() ? "-" : String.join(" ", snapshot.clones()));
         }
         return table.render();
@@ -72,7 +72,10 @@ public final class VolumeText {
                     schedule.volumes().isEmpty() ? "-" : String.join(" ", schedule.volumes()),
                     TimeSpan.format(schedule.everySeconds()),
                     "+" + TimeSpan.format(schedule.atSeconds()),
-                    schedule.keep(),
+                    schedule.keep()
+                            + (schedule.lockSeconds() == null
+                                    ? ""
+                                    : ", locked " + TimeSpan.format(schedule.lockSeconds())),
                     schedule.next());
         }
         return table.render();
@@ -122,5 +125,12 @@ public final class VolumeText {
             parts.add("bursts of " + limits.burstSeconds() + " s");
         }
         return String.join(", ", parts);
+    }
+
+    private static String protection(Schemas.Snapshot snapshot) {
+        if (snapshot.lockedUntil() != null) {
+            return "locked until " + snapshot.lockedUntil();
+        }
+        return snapshot.isProtected() ? "yes" : "no";
     }
 }

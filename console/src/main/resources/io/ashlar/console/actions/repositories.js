@@ -8,7 +8,7 @@ import { showToast } from "../components/toast.js";
 import { ApiError, path, request } from "../core/api.js";
 import { count, time } from "../core/format.js";
 import { html } from "../core/libraries.js";
-import { parseList } from "../core/parse.js";
+import { parseList, parseSeconds } from "../core/parse.js";
 
 const KEY_BYTES = 32;
 
@@ -47,6 +47,10 @@ export async function addRepository() {
       textField("Session token", "token", { isOptional, isSecret: true, hint: "Only for temporary credentials." }),
       checkboxField("Use each node's own credentials, such as an instance role", "credentialChain"),
       checkboxField("Address the bucket as a virtual host of the endpoint", "virtualHost"),
+      textField("Object Lock", "objectLock", {
+        isOptional,
+        hint: "Such as 30 d: how long backups stay immutable. The bucket must support it.",
+      }),
       linesField("CA certificate", "ca", {
         isOptional,
         hint: "In PEM format; only for an S3 server with a private CA.",
@@ -70,6 +74,7 @@ export async function addRepository() {
         secretSessionToken: token || undefined,
         credentialChain: Boolean(options.credentialChain),
         virtualHost: Boolean(options.virtualHost),
+        objectLockSeconds: options.objectLock ? parseSeconds(options.objectLock) : undefined,
         keySecret: key,
         caCertificates: ca || undefined,
       }),

@@ -4,7 +4,7 @@
 import { checkboxField, periodFields, textField, volumesField } from "../components/fields.js";
 import { openConfirmation, openForm, unusedName } from "../components/form.js";
 import { ApiError, path, request } from "../core/api.js";
-import { count, SECONDS } from "../core/format.js";
+import { count, duration, SECONDS } from "../core/format.js";
 import { nothing } from "../core/libraries.js";
 import { parseCount, parseList, parseSeconds } from "../core/parse.js";
 
@@ -22,10 +22,15 @@ export async function editSchedule(schedule) {
         value: schedule?.keep ?? 24,
         hint: "Snapshots per volume. Older ones are deleted when the next is taken.",
       }),
+      textField("Lock for", "lock", {
+        value: schedule?.lockSeconds ? duration(schedule.lockSeconds) : "",
+        isOptional: true,
+        hint: "Such as 14 d. No token can delete a snapshot until then.",
+      }),
       schedule ? checkboxField("Allow a lower number, which deletes snapshots", "mayDelete") : nothing,
     ],
     submit: "Save",
-    change: ({ name, volumes, every, at, keep, mayDelete }) => {
+    change: ({ name, volumes, every, at, keep, lock, mayDelete }) => {
       if (schedule && Number(keep) < schedule.keep && !mayDelete) {
         throw new ApiError(
           "invalid",
@@ -41,6 +46,7 @@ export async function editSchedule(schedule) {
           everySeconds: parseSeconds(every),
           atSeconds: parseSeconds(at),
           keep: parseCount(keep),
+          lockSeconds: parseSeconds(lock || "0"),
         }),
       };
     },

@@ -1,12 +1,13 @@
 // Forms that create, clone, restore and delete snapshots.
 
-/** @import { CloneVolume, CreateSnapshot, Snapshot } from "contract" */
+/** @import { CloneVolume, CreateSnapshot, LockSnapshot, Snapshot } from "contract" */
 import { connectedHostsNotice } from "../components/connected.js";
 import { selectField, textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
 import { path } from "../core/api.js";
 import { time } from "../core/format.js";
 import { html } from "../core/libraries.js";
+import { parseSeconds } from "../core/parse.js";
 import { volumeLink } from "../core/router.js";
 
 /** @param {string} volume */
@@ -47,6 +48,24 @@ export function cloneSnapshot(volume, snapshots) {
     }),
     confirmation: ({ name, snapshot }) => `Cloned ${volume}@${snapshot} as ${name}.`,
     next: ({ name }) => volumeLink(name),
+  });
+}
+
+/** @param {Snapshot} snapshot */
+export function lockSnapshot({ volume, name }) {
+  openForm({
+    title: `Lock ${volume}@${name}`,
+    content: textField("Lock for", "span", {
+      value: "14 d",
+      hint: "Until then no token can delete the snapshot or its volume. A lock can only be extended.",
+    }),
+    submit: "Lock",
+    change: ({ span }) => ({
+      method: "PUT",
+      url: path`/v1/volumes/${volume}/snapshots/${name}/lock`,
+      body: /** @satisfies {LockSnapshot} */ ({ seconds: parseSeconds(span) }),
+    }),
+    confirmation: () => `Locked snapshot ${volume}@${name}.`,
   });
 }
 

@@ -5,6 +5,7 @@
 import { ApiError, onUnauthenticated, request, token } from "./api.js";
 import { Poller } from "./polling.js";
 import { update } from "./rendering.js";
+import { complete, goToProvider, isOffered } from "./sso.js";
 
 /** A node describes itself without asking others, so one that takes this long hangs or is cut off. */
 const LOCAL_TIMEOUT_MILLIS = 8000;
@@ -51,11 +52,23 @@ export class Session {
   }
 }
 
-/** @type {{ session?: Session, error?: ApiError, isPending: boolean }} */
+/** @type {{ session?: Session, error?: ApiError, isPending: boolean, offersSso?: boolean }} */
 export const login = { isPending: false };
 
 /** Continues the tab's login. An open cluster serves HTTP and needs none. */
 export async function resume() {
+  void isOffered().then((offersSso) => {
+    login.offersSso = offersSso;
+    update();
+  });
+  try {
+    const secret = await complete();
+    if (secret) {
+      token.set(secret);
+    }
+  } catch (error) {
+    login.error = ApiError.of(error);
+  }
   if (token.get() !== null || location.protocol === "http:") {
     await identify();
   }
@@ -69,6 +82,10 @@ export async function logIn(secret) {
   }
   token.set(secret);
   await identify();
+}
+
+export function signIn() {
+  goToProvider().catch((error) => logOut(ApiError.of(error)));
 }
 
 /** @param {ApiError} [error] the reason, unless the user chose to */

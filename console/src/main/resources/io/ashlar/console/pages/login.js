@@ -1,9 +1,9 @@
-// Asks for a token.
+// Asks for a token, or offers single sign-on.
 
 import { brand } from "../components/shell.js";
 import { errorNotice } from "../components/widgets.js";
-import { html } from "../core/libraries.js";
-import { logIn, login } from "../core/session.js";
+import { html, nothing } from "../core/libraries.js";
+import { logIn, login, signIn } from "../core/session.js";
 
 export function loginPage() {
   return html`<main class="login">
@@ -18,6 +18,7 @@ export function loginPage() {
       </div>
       ${errorNotice(login.error)}
       <button type="submit" class="primary" aria-disabled=${login.isPending}>Log in</button>
+      ${login.offersSso ? html`<button type="button" @click=${signIn}>Use single sign-on</button>` : nothing}
     </form>
   </main>`;
 }

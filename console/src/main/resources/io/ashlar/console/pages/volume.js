@@ -6,7 +6,7 @@
 /** @import { Page } from "../core/router.js" */
 import { ANY_HOST, mapVolume, targetText, unmapVolume } from "../actions/mappings.js";
 import { setQos } from "../actions/qos.js";
-import { cloneSnapshot, createSnapshot, deleteSnapshot, rollBack } from "../actions/snapshots.js";
+import { cloneSnapshot, createSnapshot, deleteSnapshot, lockSnapshot, rollBack } from "../actions/snapshots.js";
 import { deleteVolume, resizeVolume } from "../actions/volumes.js";
 import { attachInstructions } from "../components/attach.js";
 import { activityCharts } from "../components/charts.js";
@@ -191,8 +191,9 @@ function snapshotsTable() {
 }
 
 /** @param {Snapshot} snapshot */
-function snapshotName({ name, isProtected, clones }) {
+function snapshotName({ name, isProtected, lockedUntil, clones }) {
   return html`${name} ${isProtected ? badge("Protected", "info") : nothing}
+  ${lockedUntil ? badge(`Locked until ${time(lockedUntil)}`, "info") : nothing}
   ${clones.length > 0 ? html`<small>Clones: ${clones.map((clone) => html`${volumeAnchor(clone)} `)}</small>` : nothing}`;
 }
 
@@ -201,6 +202,7 @@ function snapshotButtons(snapshot) {
   return [
     action("Clone", () => cloneSnapshot(snapshot.volume, [snapshot]), { subject: snapshot.name }),
     action("Roll back", () => rollBack(snapshot), { subject: snapshot.name }),
+    action("Lock", () => lockSnapshot(snapshot), { subject: snapshot.name }),
     action("Delete", () => deleteSnapshot(snapshot), { style: "danger", subject: snapshot.name }),
   ];
 }

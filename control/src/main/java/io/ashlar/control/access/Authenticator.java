@@ -72,12 +72,15 @@ public final class Authenticator {
             return new Caller(request.address, request.user, creator, new Caller.ToJoin(hash));
         }
         if (hash.equals(security.localTokenHash())) {
-            String name = "root@" + security.credentials().identity().node();
-            return new Caller(request.address, request.user, name, new Caller.ByRole(Role.ADMIN));
+            return new Caller(
+                    request.address, request.user, localRoot(), new Caller.ByRole(Role.ADMIN));
         }
         ApiToken token = find(secret, hash);
         return new Caller(
-                request.address, request.user, token.name(), new Caller.ByRole(token.role(), hash));
+                request.address,
+                SsoSessions.personOf(token).orElse(request.user),
+                token.name(),
+                new Caller.ByRole(token.role(), hash));
     }
 
     /** For a request that was authenticated earlier, and whose body may have taken long. */
@@ -92,7 +95,11 @@ public final class Authenticator {
         if (reason.isPresent()) {
             throw ControlException.unauthenticated(reason.get(), "or use a token");
         }
-        String name = request.forwardedToken.isEmpty() ? "@" + peer.node() : request.forwardedToken;
+        // Only the local token proves root on this node.
+        String name =
+                request.forwardedToken.isEmpty() || request.forwardedToken.equals(localRoot())
+                        ? "@" + peer.node()
+                        : request.forwardedToken;
         return new Caller(request.origin(), request.user, name, new Caller.ByRole(Role.ADMIN));
     }
 
@@ -124,5 +131,9 @@ public final class Authenticator {
 
     private static ControlException refusal(String problem) {
         return ControlException.unauthenticated(problem, GET_A_TOKEN);
+    }
+
+    private String localRoot() {
+        return Caller.rootOf(security.credentials().identity().node());
     }
 }

@@ -138,7 +138,14 @@ public final class JoinTokens {
                             .formatted(creator.token()),
                     "start a majority of the voters, or run 'ashlar node token --local' as root on a node");
         }
-        Optional<ApiToken> token = control.current().access().tokenWithHash(creator.tokenHash());
+        ControlState state = control.current();
+        if (state.locks().isInForce()) {
+            throw ControlException.conflict(
+                    "locked",
+                    "the cluster has locks, which a node's credentials could bypass",
+                    "run 'ashlar node token --local' as root on a node");
+        }
+        Optional<ApiToken> token = state.access().tokenWithHash(creator.tokenHash());
         if (token.isEmpty()) {
             throw refusal("the join token was revoked with the token that created it");
         }

@@ -135,7 +135,7 @@ public final class TokenOperations {
         return command.formatVersion() <= control.newest().versions().active();
     }
 
-    private static Schemas.Token view(ApiToken token, @Nullable String creator) {
+    static Schemas.Token view(ApiToken token, @Nullable String creator) {
         String project = Projects.projectOf(token.name());
         return new Schemas.Token(
                 token.name(),

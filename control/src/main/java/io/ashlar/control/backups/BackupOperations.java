@@ -7,6 +7,7 @@ import io.ashlar.backup.SeriesContents;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Timestamps;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupStatus;
@@ -32,10 +33,12 @@ public final class BackupOperations {
     }
 
     public Schemas.BackupCleanup deleteBackup(String repository, String id, boolean isForced) {
+        checkIsUnlocked();
         return clean(repository, "backup " + id, cleanup -> cleanup.deleteBackup(id, isForced));
     }
 
     public Schemas.BackupCleanup deleteSeries(String repository, String id, boolean isForced) {
+        checkIsUnlocked();
         return clean(repository, "series " + id, cleanup -> cleanup.deleteSeries(id, isForced));
     }
 
@@ -113,5 +116,14 @@ public final class BackupOperations {
                 Timestamps.of(backup.millis()),
                 backup.volumes(),
                 (isDamaged || status != null) ? isDamaged : null);
+    }
+
+    private void checkIsUnlocked() {
+        if (control.current().locks().settings().isClusterLocked()) {
+            throw ControlException.conflict(
+                    "locked",
+                    "under the cluster lock only retention deletes backups",
+                    "let the policy keep fewer, or end the lock with 'ashlar lock set --delay 0'");
+        }
     }
 }

@@ -60,7 +60,11 @@ public final class Repositories {
                     location.caCertificates(),
                     keys.seal(BackupRepository.purpose(name), both),
                     new BackupRepository.Options(
-                            hasToken, options.usesCredentialChain(), options.usesVirtualHost()));
+                            hasToken,
+                            options.usesCredentialChain(),
+                            options.usesVirtualHost(),
+                            options.objectLockSeconds(),
+                            options.asOfMillis()));
         }
 
         private static String text(Secret secret) {
@@ -117,7 +121,11 @@ public final class Repositories {
                         secret,
                         repository.caCertificates(),
                         new StoreLocation.Options(
-                                token, options.usesCredentialChain(), options.usesVirtualHost())),
+                                token,
+                                options.usesCredentialChain(),
+                                options.usesVirtualHost(),
+                                options.objectLockSeconds(),
+                                options.asOfMillis())),
                 new RepositoryKey(Secret.of(Arrays.copyOf(both, RepositoryKey.BYTES))));
     }
 

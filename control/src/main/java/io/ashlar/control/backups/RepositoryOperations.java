@@ -14,12 +14,11 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Peers;
+import io.ashlar.control.core.Timestamps;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.cluster.NodeRecord;
-import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
-import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,15 +61,18 @@ public final class RepositoryOperations {
 
     private static Schemas.BackupRepository view(
             BackupRepository repository, @Nullable Boolean isCreated) {
+        BackupRepository.Options options = repository.options();
         return new Schemas.BackupRepository(
                 repository.name(),
                 repository.url(),
                 orNull(repository.endpoint()),
                 orNull(repository.region()),
                 orNull(repository.accessKeyId()),
-                repository.options().usesCredentialChain() ? true : null,
-                repository.options().usesVirtualHost() ? true : null,
-                isCreated);
+                options.usesCredentialChain() ? true : null,
+                options.usesVirtualHost() ? true : null,
+                isCreated,
+                options.objectLockSeconds() == 0 ? null : options.objectLockSeconds(),
+                options.asOfMillis() == 0 ? null : Timestamps.of(options.asOfMillis()));
     }
 
     public void delete(String name) {
@@ -83,9 +85,16 @@ public final class RepositoryOperations {
 
     /** Opens the repository first. Only a new name, or an explicit request, creates one. */
     public Schemas.BackupRepository set(String name, Schemas.SetBackupRepository request) {
-        Repositories.Access access = access(request);
         ControlState state = control.current();
         BackupRepository former = state.backups().repositories().get(name);
+        long formerLockSeconds = former == null ? 0 : former.options().objectLockSeconds();
+        Repositories.Access access = access(request, formerLockSeconds);
+        if (access.location().options().objectLockSeconds()
+                > Math.max(formerLockSeconds, state.locks().settings().lockSecondsMax())) {
+            throw ControlException.invalid(
+                    "the object lock exceeds the cluster's longest lock",
+                    "choose a shorter one, or raise 'ashlar lock set --max'");
+        }
         if (former != null
                 && !repositories
                         .access(former)
@@ -101,10 +110,7 @@ public final class RepositoryOperations {
         Command command =
                 new BackupCommand.SetBackupRepository(
                         repository, Optional.ofNullable(former).map(BackupRepository::secrets));
-        if (ControlStateMachine.apply(state, state.index() + 1, command).outcome()
-                instanceof Outcome.Rejected rejected) {
-            throw ControlException.of(rejected);
-        }
+        control.check(command);
         boolean mayCreate = former == null || Boolean.TRUE.equals(request.create());
         Boolean isCreated =
                 ChangeRequest.isCurrentDryRun()
@@ -118,6 +124,7 @@ public final class RepositoryOperations {
     private boolean open(String name, Repositories.Access access, boolean mayCreate) {
         ObjectStore store = repositories.store(access.location());
         try (store) {
+            store.checkLocks();
             if (!mayCreate && !Repository.existsIn(store)) {
                 throw StorageException.invalid(
                         "repository "
@@ -134,7 +141,12 @@ public final class RepositoryOperations {
         }
     }
 
-    private static Repositories.Access access(Schemas.SetBackupRepository request) {
+    /**
+     * @param formerLockSeconds stays unless the request has another, so that new credentials do not
+     *     end the locks
+     */
+    private static Repositories.Access access(
+            Schemas.SetBackupRepository request, long formerLockSeconds) {
         RepositoryKey key =
                 RepositoryKey.parse(ControlException.required(request.keySecret(), "keySecret"))
                         .orElseThrow(() ->
@@ -160,7 +172,12 @@ public final class RepositoryOperations {
                                         Objects.requireNonNullElse(
                                                 request.secretSessionToken(), "")),
                                 Boolean.TRUE.equals(request.credentialChain()),
-                                Boolean.TRUE.equals(request.virtualHost())));
+                                Boolean.TRUE.equals(request.virtualHost()),
+                                Objects.requireNonNullElse(
+                                        request.objectLockSeconds(), formerLockSeconds),
+                                request.asOf() == null
+                                        ? 0
+                                        : Timestamps.parse(request.asOf(), "asOf")));
         return new Repositories.Access(location, key);
     }
 
@@ -191,11 +208,15 @@ public final class RepositoryOperations {
     public Schemas.RepositoryCheck check(String name) {
         int node = local.self().node().value();
         try {
+            BackupRepository named = Repositories.named(control.current(), name);
             return repositories.with(
-                    Repositories.named(control.current(), name),
+                    named,
                     repository ->
                             new Schemas.RepositoryCheck(
-                                    node, null, repository.checkWritable(node)));
+                                    node,
+                                    null,
+                                    named.options().asOfMillis() == 0
+                                            && repository.checkWritable(node)));
         } catch (StorageException e) {
             return new Schemas.RepositoryCheck(node, e.getMessage(), null);
         }

@@ -68,6 +68,7 @@ public final class HealthChecks {
         StorageChecks.run(survey, raise);
         KeyChecks.run(survey, raise);
         SnapshotChecks.run(survey, raise);
+        LockChecks.run(survey, raise);
         BackupChecks.run(survey, raise);
         MirrorChecks.run(survey, raise);
         JobChecks.run(survey, raise);
@@ -83,7 +84,8 @@ public final class HealthChecks {
 
     private static Condition applyMutes(Condition condition, List<HealthMute> mutes) {
         return mutes.stream()
-                .filter(mute -> covers(mute, condition))
+                .filter(mute ->
+                        covers(mute, condition) && !LockChecks.UNMUTABLE.contains(condition.code()))
                 .max(Comparator.comparingLong(HealthMute::untilMillis))
                 .map(mute ->
                         new Condition(

@@ -67,6 +67,11 @@ public enum HealthCode {
     CERTIFICATE_EXPIRING(WARNING, "Nodes and clients refuse an expired certificate."),
     CA_NOT_YET_VALID(
             WARNING, "Browsers, curl, Prometheus and Ansible refuse the nodes' certificates."),
+    CHANGE_DELAYED(WARNING, "After that time the data is less protected."),
+    LOCK_RELEASE_REQUESTED(
+            WARNING, "The locks end when root on a majority of the servers has asked."),
+    BACKUP_LOCKS_EXPIRED(
+            WARNING, "Anyone with the repository's credentials can destroy its backups."),
     SCHEDULE_LATE(WARNING, "The newest snapshots are older than the schedule promises."),
     SCHEDULE_SKIPS_VOLUME(WARNING, "The volume gets no scheduled snapshots or backups."),
     MIRROR_LAGGING(WARNING, "A forced failover would lose more writes than the RPO allows."),

@@ -17,6 +17,7 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
+import io.ashlar.metadata.locks.rules.LockedPools;
 import io.ashlar.metadata.state.ControlState;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,9 @@ public final class DeviceOperations {
                     "device " + id + " works",
                     "only a device that has failed is replaced; to take out one that works, start with 'ashlar device drain'");
         }
-        if (!Boolean.TRUE.equals(request.force())) {
+        if (Boolean.TRUE.equals(request.force())) {
+            checkNotLocked(state, record.id(), id);
+        } else {
             checkNotLastCopy(state, record.id(), id);
             checkFragments(state, id);
         }
@@ -156,5 +159,21 @@ public final class DeviceOperations {
         }
         throw ControlException.invalid(
                 "'" + text + "' is not a device id", "'ashlar node show NODE' lists its devices");
+    }
+
+    /** A failed device may come back, so its last copy of a locked snapshot is not discarded. */
+    private static void checkNotLocked(ControlState state, NodeId node, DeviceId device) {
+        if (LockedPools.of(state).isEmpty()) {
+            return;
+        }
+        try {
+            checkNotLastCopy(state, node, device);
+            checkFragments(state, device);
+        } catch (ControlException e) {
+            throw ControlException.conflict(
+                    "locked",
+                    e.getMessage() + ", and snapshots are locked",
+                    "recover its data, or end the locks with 'ashlar lock release'");
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.control.core;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.common.NodeId;
 import io.ashlar.metadata.access.Role;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.state.ControlState;
@@ -20,6 +21,9 @@ public record Caller(String address, String user, String token, Grant grant) {
     /** The role of the operations that take a mirror peer's token. */
     public static final String PEER_ROLE = "peer";
 
+    /** The role of the operations that need no token. */
+    public static final String ANYONE_ROLE = "anyone";
+
     public static final Caller UNKNOWN = new Caller("", "");
 
     /** A caller's permissions. */
@@ -36,6 +40,9 @@ public record Caller(String address, String user, String token, Grant grant) {
         }
     }
 
+    /** Only permits a sign-in. */
+    public record Anonymous() implements Grant {}
+
     /** Only permits a join, with the token that has this hash. */
     public record ToJoin(String hash) implements Grant {}
 
@@ -49,6 +56,11 @@ public record Caller(String address, String user, String token, Grant grant) {
     /** A caller of an open API. */
     public Caller(String address, String user) {
         this(address, user, "", new ByRole(Role.ADMIN));
+    }
+
+    /** The name of a node's local token, which only root can read. */
+    public static String rootOf(NodeId node) {
+        return "root@" + node;
     }
 
     /** Empty unless an API token authenticated the caller. */
@@ -86,6 +98,9 @@ public record Caller(String address, String user, String token, Grant grant) {
      * @param required the operation's {@code x-ashlar-role}
      */
     public void checkAllowed(String required) {
+        if (required.equals(ANYONE_ROLE)) {
+            return;
+        }
         if (required.equals(PEER_ROLE)) {
             peer();
             return;

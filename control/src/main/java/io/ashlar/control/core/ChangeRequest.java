@@ -2,6 +2,8 @@ package io.ashlar.control.core;
 
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.AdminRequest;
+import io.ashlar.metadata.locks.LockBook;
+import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * that every submitted command is tagged with it. Confined to that thread.
  */
 public final class ChangeRequest {
+    /** Begins the audited action of a request that the cluster lock has delayed. */
+    public static final String DELAYED = "DELAYED ";
+
     private static final ScopedValue<ChangeRequest> CURRENT = ScopedValue.newInstance();
 
     /**
@@ -82,6 +87,14 @@ public final class ChangeRequest {
     Outcome applyDryRun(ControlState real, Command command) {
         ControlState before = visibleState(real);
         var result = ControlStateMachine.apply(before, before.index() + 1, command);
+        if (ControlAccess.isDelayed(result.outcome())) { // shows what will happen after the delay
+            LockBook locks = before.locks();
+            result =
+                    ControlStateMachine.apply(
+                            before.withLocks(locks.with(locks.settings().withoutDelay())),
+                            before.index() + 1,
+                            command);
+        }
         dryRunState = result.state();
         return result.outcome();
     }
@@ -139,6 +152,27 @@ public final class ChangeRequest {
     /** Tags a command with this request. */
     Command with(Command command) {
         return new AccessCommand.Administer(toAdminRequest(), command);
+    }
+
+    /**
+     * Audits the queuing of a change. It has no idempotency key, so that a retry is not taken for
+     * an applied step.
+     */
+    Command delayed(LockCommand.DelayChange command) {
+        AdminRequest asked = toAdminRequest();
+        return new AccessCommand.Administer(
+                new AdminRequest(
+                        "",
+                        0,
+                        0,
+                        asked.node(),
+                        asked.millis(),
+                        asked.address(),
+                        asked.user(),
+                        printable(DELAYED + asked.action(), Limits.AUDIT_TEXT_MAX),
+                        asked.detail(),
+                        asked.token()),
+                command);
     }
 
     /** Counts an applied command, or a step that another node has run and audited. */

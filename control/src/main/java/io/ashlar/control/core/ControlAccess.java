@@ -3,6 +3,7 @@ package io.ashlar.control.core;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
@@ -112,7 +113,11 @@ public final class ControlAccess {
         change.ifPresent(ChangeRequest::checkTime);
         checkLimits(command);
         Command confined = conditions().apply(command);
-        Outcome.Applied applied = send(change.map(c -> c.with(confined)).orElse(confined));
+        Outcome outcome = outcomeOf(change.map(c -> c.with(confined)).orElse(confined));
+        if (isDelayed(outcome) && change.isPresent()) {
+            throw delay(change.get(), confined);
+        }
+        Outcome.Applied applied = applied(outcome);
         change.ifPresent(ChangeRequest::onStep);
         return applied;
     }
@@ -121,9 +126,12 @@ public final class ControlAccess {
     public void check(Command command) {
         checkLimits(command);
         ControlState state = unfiltered();
-        applied(
+        Outcome outcome =
                 ControlStateMachine.apply(state, state.index() + 1, conditions().apply(command))
-                        .outcome());
+                        .outcome();
+        if (!isDelayed(outcome)) {
+            applied(outcome);
+        }
     }
 
     /**
@@ -164,9 +172,38 @@ public final class ControlAccess {
     }
 
     private Outcome.Applied send(Command command) {
+        return applied(outcomeOf(command));
+    }
+
+    static boolean isDelayed(Outcome outcome) {
+        return outcome instanceof Outcome.Rejected rejected
+                && rejected.reason() == Outcome.Reason.DELAYED;
+    }
+
+    /**
+     * Queues a change that the cluster lock delays. The request fails, because scripts take success
+     * to mean that it is applied.
+     */
+    private ControlException delay(ChangeRequest request, Command command) {
+        long id =
+                send(request.delayed(new LockCommand.DelayChange(command, environment.millis())))
+                        .value();
+        String when =
+                client.state().locks().pending().stream()
+                        .filter(change -> change.id() == id)
+                        .map(change -> change.description() + " until " + change.due().date())
+                        .findFirst()
+                        .orElse("this change");
+        return ControlException.conflict(
+                "delayed",
+                "the cluster lock delays " + when,
+                "it then takes effect by itself, unless you run 'ashlar lock cancel " + id + "'");
+    }
+
+    private Outcome outcomeOf(Command command) {
         var done = new CompletableFuture<Outcome>();
         client.submit(command, Runnable::run, done::complete);
-        return applied(outcome(done));
+        return outcome(done);
     }
 
     /**

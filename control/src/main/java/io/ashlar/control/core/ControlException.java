@@ -97,6 +97,12 @@ public final class ControlException extends RuntimeException {
             case IN_USE -> of(Kind.CONFLICT, "in_use", message);
             case QUOTA -> of(Kind.CONFLICT, "quota_exceeded", message);
             case FORBIDDEN -> of(Kind.FORBIDDEN, "forbidden", message);
+            case LOCKED -> of(Kind.CONFLICT, "locked", message);
+            case DELAYED ->
+                    conflict(
+                            "locked",
+                            "the cluster lock delays " + message,
+                            "make that change in a request of its own");
             case VERSION -> of(Kind.CONFLICT, "format_version", message);
         };
     }

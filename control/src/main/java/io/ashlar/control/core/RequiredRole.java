@@ -7,6 +7,7 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.mirrors.MirrorCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.projects.ProjectCommand;
@@ -60,7 +61,11 @@ final class RequiredRole {
                     AccessCommand.RevokeToken _,
                     AccessCommand.RevokeTokenTree _,
                     ClusterCommand.ReleaseVolumes _,
-                    ClusterCommand.FinishRecovery _ ->
+                    ClusterCommand.FinishRecovery _,
+                    AccessCommand.SetSso _,
+                    LockCommand.SetLock _,
+                    LockCommand.CancelChange _,
+                    LockCommand.VoteRelease _ ->
                     Role.ADMIN;
             default -> Role.OPERATOR;
         };

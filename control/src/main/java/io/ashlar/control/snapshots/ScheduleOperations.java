@@ -41,7 +41,8 @@ public final class ScheduleOperations {
                 schedule.keep(),
                 Instant.ofEpochMilli(schedule.doneMillis()).toString(),
                 Instant.ofEpochMilli(next).toString(),
-                surplus(state, schedule));
+                surplus(state, schedule),
+                schedule.lockSeconds() == 0 ? null : schedule.lockSeconds());
     }
 
     private static int surplus(ControlState state, SnapshotSchedule schedule) {
@@ -49,7 +50,11 @@ public final class ScheduleOperations {
                 schedule.volumes().stream()
                         .map(state.volumes()::get)
                         .filter(Objects::nonNull)
-                        .flatMap(volume -> schedule.surplus(volume).stream())
+                        .flatMap(volume ->
+                                schedule.surplus(volume).stream()
+                                        .filter(snapshot ->
+                                                !state.locks()
+                                                        .isLocked(volume.id(), snapshot.layer())))
                         .filter(snapshot -> !snapshot.isProtected())
                         .count();
     }
@@ -71,7 +76,19 @@ public final class ScheduleOperations {
         long done = every > 0 ? schedule.due(control.env().millis()) : 0;
         control.submit(
                 new SnapshotCommand.SetSchedule(
-                        new SnapshotSchedule(name, ids, every, at, keep, done)));
+                        new SnapshotSchedule(
+                                name,
+                                ids,
+                                every,
+                                at,
+                                keep,
+                                done,
+                                Objects.requireNonNullElse(
+                                        wanted.lockSeconds(),
+                                        state.schedules().get(name)
+                                                        instanceof SnapshotSchedule former
+                                                ? former.lockSeconds()
+                                                : 0L))));
         ControlState made = control.newest();
         SnapshotSchedule set = made.schedules().get(name);
         if (set == null) {

@@ -8,6 +8,9 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Creation;
 import io.ashlar.control.core.Labels;
 import io.ashlar.control.core.Lookup;
+import io.ashlar.control.core.Timestamps;
+import io.ashlar.metadata.locks.Deadline;
+import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.SnapshotRecord;
@@ -73,6 +76,7 @@ public final class SnapshotOperations {
 
     private static Schemas.Snapshot view(
             ControlState state, VolumeRecord volume, SnapshotRecord snapshot) {
+        Deadline lock = state.locks().of(volume.id()).get(snapshot.layer());
         return new Schemas.Snapshot(
                 Lookup.reference(volume),
                 snapshot.name(),
@@ -85,7 +89,8 @@ public final class SnapshotOperations {
                         .toList(),
                 null,
                 volume.identity(),
-                snapshot.labels());
+                snapshot.labels(),
+                lock == null ? null : lock.date());
     }
 
     public Schemas.Snapshot show(String volume, String name) {
@@ -200,6 +205,25 @@ public final class SnapshotOperations {
                         Optional.ofNullable(request.name()),
                         Optional.ofNullable(request.isProtected())));
         return show(volume, request.name() == null ? name : request.name());
+    }
+
+    /** Locks a snapshot, or extends its lock. */
+    public Schemas.Snapshot lock(String volume, String name, Schemas.LockSnapshot request) {
+        long now = control.env().millis();
+        Long seconds = request.seconds();
+        if ((seconds == null) == (request.until() == null)) {
+            throw ControlException.invalid(
+                    "a lock needs either 'seconds' or 'until'", "give one of them");
+        }
+        long until =
+                seconds != null
+                        ? now + Math.clamp(seconds, 0, Integer.MAX_VALUE) * 1000L
+                        : Timestamps.parse(request.until(), "until");
+        Found found = find(volume, name);
+        control.submit(
+                new LockCommand.LockSnapshot(
+                        found.volume().id(), found.snapshot().layer(), now, until));
+        return show(volume, name);
     }
 
     /** Deletes a snapshot; its space is reclaimed in the background. */

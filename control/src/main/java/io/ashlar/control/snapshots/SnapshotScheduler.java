@@ -3,6 +3,7 @@ package io.ashlar.control.snapshots;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Outcome;
@@ -119,7 +120,10 @@ public final class SnapshotScheduler {
                 await(done ->
                         snapshots.change(
                                 volumes,
-                                held -> SnapshotCommand.TakeSnapshots.at(held, name, now),
+                                held ->
+                                        locked(
+                                                SnapshotCommand.TakeSnapshots.at(held, name, now),
+                                                schedule),
                                 Runnable::run,
                                 done));
         boolean isTaken = outcome instanceof Outcome.Applied;
@@ -151,7 +155,10 @@ public final class SnapshotScheduler {
         return name;
     }
 
-    /** Skips protected snapshots. One with a clone is rejected, and retried on the next run. */
+    /**
+     * Skips protected and locked snapshots. One with a clone is rejected, and retried on the next
+     * run.
+     */
     private void prune(SnapshotSchedule schedule) throws InterruptedException {
         for (VolumeId id : schedule.volumes()) {
             VolumeRecord volume = metadata.state().volumes().get(id);
@@ -159,7 +166,8 @@ public final class SnapshotScheduler {
                 continue;
             }
             for (SnapshotRecord snapshot : schedule.surplus(volume)) {
-                if (snapshot.isProtected()) {
+                if (snapshot.isProtected()
+                        || metadata.state().locks().isLocked(id, snapshot.layer())) {
                     continue;
                 }
                 Command delete = new SnapshotCommand.DeleteSnapshot(id, snapshot.layer());
@@ -189,5 +197,11 @@ public final class SnapshotScheduler {
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private static Command locked(SnapshotCommand.TakeSnapshots take, SnapshotSchedule schedule) {
+        return schedule.lockSeconds() == 0
+                ? take
+                : new LockCommand.TakeLocked(take, schedule.lockSeconds());
     }
 }

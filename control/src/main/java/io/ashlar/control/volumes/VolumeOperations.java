@@ -243,7 +243,7 @@ public final class VolumeOperations {
         ControlAccess.keepingMappings(
                 ifUnmapped,
                 () -> {
-                    if (isDeferred) {
+                    if (isDeferred && !needsTrash(name)) {
                         deferDeletion(name);
                     } else {
                         delete(name, now);
@@ -354,5 +354,14 @@ public final class VolumeOperations {
                 volume = now;
             }
         }
+    }
+
+    /**
+     * Whether a deferred deletion, as Kubernetes and Cinder send it, must go to the trash instead.
+     */
+    private boolean needsTrash(String name) {
+        ControlState state = control.current();
+        return state.locks().settings().trashSecondsMin() > 0
+                && Lookup.volume(state, name).layers().snapshots().isEmpty();
     }
 }

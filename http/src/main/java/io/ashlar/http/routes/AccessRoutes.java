@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tokens, joins, cluster keys and projects. */
+/** Tokens, joins, single sign-on, locks, cluster keys and projects. */
 final class AccessRoutes {
     private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(30);
 
@@ -58,6 +58,39 @@ final class AccessRoutes {
                     return ApiResponse.secret(
                             200, ops.joins.join(r.body(Schemas.Join.class), r.caller()));
                 });
+
+        routes.get("/v1/sso", (r, p) -> ops.sso.offer());
+        routes.get("/v1/sso/settings", (r, p) -> ops.sso.show());
+        routes.add(
+                "PUT",
+                "/v1/sso/settings",
+                (r, p) -> ops.sso.set(r.body(Schemas.SsoSettings.class)));
+        routes.delete("/v1/sso/settings", (r, p) -> ops.sso.turnOff());
+        routes.addData(
+                "POST",
+                "/v1/sso/redirects",
+                (r, p) ->
+                        ApiResponse.secret(
+                                201, ops.sso.beginInBrowser(r.body(Schemas.BeginSso.class))));
+        routes.addData(
+                "POST",
+                "/v1/sso/devices",
+                (r, p) -> ApiResponse.secret(201, ops.sso.beginOnDevice()));
+        routes.addData(
+                "POST",
+                "/v1/sso/tokens",
+                (r, p) ->
+                        ApiResponse.secret(
+                                201,
+                                ops.sso.complete(r.body(Schemas.CompleteSso.class), r.caller())));
+
+        routes.get("/v1/locks", (r, p) -> ops.locks.show());
+        routes.add("PATCH", "/v1/locks", (r, p) -> ops.locks.set(r.body(Schemas.SetLocks.class)));
+        routes.delete("/v1/locks/changes/{change}", (r, p) -> ops.locks.cancel(p.get("change")));
+        routes.add(
+                "POST",
+                "/v1/locks/release",
+                (r, p) -> ops.locks.release(r.body(Schemas.ReleaseLocks.class), r.caller()));
 
         routes.get("/v1/keys", (r, p) -> ops.keys.list());
         routes.add("POST", "/v1/keys/rotate", (r, p) -> ops.keys.rotate());

@@ -77,6 +77,15 @@ public final class AdminApi {
         return route(method, path).filter(Route::carriesData).isPresent();
     }
 
+    /** Whether the route needs no token. */
+    public boolean isPublic(String method, String path) {
+        return route(method, path)
+                .filter(route ->
+                        Contract.roleOf(route.method(), String.join("/", route.pattern()))
+                                .equals(Caller.ANYONE_ROLE))
+                .isPresent();
+    }
+
     /** Whether the request or its response carries up to 1 MiB of volume data. */
     public boolean carriesPiece(String method, String path) {
         return route(method, path)

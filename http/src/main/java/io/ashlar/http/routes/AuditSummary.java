@@ -1,6 +1,7 @@
 package io.ashlar.http.routes;
 
 import io.ashlar.common.ByteSize;
+import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.http.contract.ApiPath;
 import io.ashlar.http.contract.Contract;
 import io.ashlar.http.contract.Json;
@@ -40,6 +41,10 @@ final class AuditSummary {
     private AuditSummary() {}
 
     static String of(String action, String detail) {
+        if (action.startsWith(ChangeRequest.DELAYED)) {
+            return "delayed by the cluster lock: "
+                    + of(action.substring(ChangeRequest.DELAYED.length()), detail);
+        }
         int space = action.indexOf(' ');
         Map<String, String> names = new LinkedHashMap<>();
         NAME.matcher(detail).results().forEach(name -> names.put(name.group(1), name.group(2)));

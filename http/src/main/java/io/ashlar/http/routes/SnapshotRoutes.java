@@ -47,6 +47,14 @@ final class SnapshotRoutes {
                                 p.get("snapshot"),
                                 r.body(Schemas.LabelVolume.class)));
         routes.add(
+                "PUT",
+                one + "/lock",
+                (r, p) ->
+                        ops.snapshots.lock(
+                                p.get("volume"),
+                                p.get("snapshot"),
+                                r.body(Schemas.LockSnapshot.class)));
+        routes.add(
                 "POST",
                 one + "/rollback",
                 (r, p) ->

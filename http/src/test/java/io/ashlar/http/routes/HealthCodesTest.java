@@ -38,6 +38,7 @@ import io.ashlar.metadata.health.HealthMute;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.mirrors.MirrorBook;
 import io.ashlar.metadata.mirrors.MirrorCommand;
@@ -304,6 +305,30 @@ class HealthCodesTest extends ApiFixture {
                             "node/1",
                             () -> LOCAL.openFiles(true, 64),
                             () -> LOCAL.openFiles(false, 1024));
+            case CHANGE_DELAYED -> {
+                change("PATCH", "/v1/locks", "{'delaySeconds': 60}");
+                failure(send("PATCH", "/v1/locks", "{\"delaySeconds\": 0}"), 409);
+                long id = metadata.state().locks().pending().getFirst().id();
+                yield new Problem(
+                        "change/" + id, () -> change("DELETE", "/v1/locks/changes/" + id, ""));
+            }
+            case LOCK_RELEASE_REQUESTED -> {
+                change("POST", "/v1/locks/release", "{'all': true}");
+                yield new Problem(
+                        "node/1",
+                        () ->
+                                metadata.apply(
+                                        new LockCommand.VoteRelease(
+                                                new NodeId(2), Optional.empty(), 0)));
+            }
+            case BACKUP_LOCKS_EXPIRED -> {
+                var last =
+                        new BackupRun(
+                                1, System.currentTimeMillis() - 120_000, new TreeMap<>(), "", 0, 0);
+                backUp(0, status -> status.last = Optional.of(last));
+                lockRepository(60);
+                yield new Problem("repository/nas", () -> lockRepository(3600));
+            }
             case SCHEDULE_LATE -> delaySchedule();
             case SCHEDULE_SKIPS_VOLUME -> importScheduledVolume();
             case MIRROR_LAGGING ->
@@ -649,5 +674,14 @@ class HealthCodesTest extends ApiFixture {
         metadata.apply(
                 new ClusterCommand.PlaceFragments(
                         1, state.pools().get(1).coding().revision(), layout, false));
+    }
+
+    private void lockRepository(long seconds) {
+        Sealed secrets = metadata.state().backups().repositories().get("nas").secrets();
+        var options = new BackupRepository.Options(false, false, false, seconds, 0);
+        metadata.apply(
+                new BackupCommand.SetBackupRepository(
+                        new BackupRepository("nas", "/nas", "", "", "", "", secrets, options),
+                        Optional.of(secrets)));
     }
 }

@@ -7,9 +7,9 @@ import java.net.http.HttpResponse;
 import tools.jackson.databind.JsonNode;
 
 /** A secure node with helpers for projects. JSON is written with single quotes. */
-abstract class ProjectFixture extends SecureApiFixture {
+public abstract class ProjectFixture extends SecureApiFixture {
     /** Returns the secret of an operator's token. */
-    String project(String name, String quotas) throws Exception {
+    protected String project(String name, String quotas) throws Exception {
         ok(ROOT, "POST", "/v1/projects", "{'name':'%s','quotas':%s}".formatted(name, quotas));
         return ok(
                         ROOT,
@@ -20,7 +20,7 @@ abstract class ProjectFixture extends SecureApiFixture {
                 .asString();
     }
 
-    HttpResponse<String> call(
+    protected HttpResponse<String> call(
             String token, String method, String path, String body, String... headers)
             throws Exception {
         return send(
@@ -31,7 +31,7 @@ abstract class ProjectFixture extends SecureApiFixture {
                 headers);
     }
 
-    JsonNode ok(String token, String method, String path, String body) throws Exception {
+    protected JsonNode ok(String token, String method, String path, String body) throws Exception {
         HttpResponse<String> response = call(token, method, path, body);
         assertThat(response.statusCode())
                 .as("%s %s: %s", method, path, response.body())
@@ -39,11 +39,11 @@ abstract class ProjectFixture extends SecureApiFixture {
         return Json.MAPPER.readTree(response.body());
     }
 
-    JsonNode volume(String token, String name) throws Exception {
+    protected JsonNode volume(String token, String name) throws Exception {
         return ok(token, "POST", "/v1/volumes", "{'name':'%s','size':'1MiB'}".formatted(name));
     }
 
-    void snapshot(String token, String volume, String name) throws Exception {
+    protected void snapshot(String token, String volume, String name) throws Exception {
         ok(
                 token,
                 "POST",

@@ -58,6 +58,7 @@ class ProjectIsolationTest extends ProjectFixture {
                     Map.entry("CreateSnapshot", "{'volumes':['$db'],'name':'new'}"),
                     Map.entry("SetSchedule", "{'volumes':['$db'],'everySeconds':86400,'keep':2}"),
                     Map.entry("ChangeSnapshot", "{'name':'new'}"),
+                    Map.entry("LockSnapshot", "{'seconds':60}"),
                     Map.entry("RollBack", "{}"),
                     Map.entry("Rewind", "{'to':'2999-01-01T00:00:00Z'}"),
                     Map.entry("CloneVolume", "{'name':'$spare'}"),
@@ -225,6 +226,10 @@ class ProjectIsolationTest extends ProjectFixture {
     }
 
     private void check(Operation operation) throws Exception {
+        if (operation.role().equals("anyone")) { // needs no token, so it must be blind to all
+            compare(new Call(operation.method(), operation.path(), ""));
+            return;
+        }
         if (!Contract.admitsProjects(operation.method(), operation.path())) {
             use(shared);
             assertRefused(

@@ -43,13 +43,13 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** The API of a secure node, served over HTTPS on loopback. */
-abstract class SecureApiFixture {
+public abstract class SecureApiFixture {
     static final UUID CLUSTER = new UUID(3, 4);
     static final CertificateAuthority CA = CertificateAuthority.create(CLUSTER, Instant.now());
     static final ClusterTrust TRUST = ClusterTrust.of(CA.certificate());
-    static final String ROOT = Secrets.newApiToken();
+    protected static final String ROOT = Secrets.newApiToken();
 
-    final ApiFixture fixture = new ApiFixture();
+    protected final ApiFixture fixture = new ApiFixture();
     HttpClient client = HttpClient.newBuilder().sslContext(TRUST.context()).build();
 
     @TempDir Path files;
@@ -74,7 +74,7 @@ abstract class SecureApiFixture {
     }
 
     @BeforeEach
-    void start() throws IOException {
+    protected void start() throws IOException {
         int port;
         try (ServerSocket free = new ServerSocket(0)) {
             port = free.getLocalPort();
@@ -114,7 +114,7 @@ abstract class SecureApiFixture {
     }
 
     @AfterEach
-    void stop() {
+    protected void stop() {
         client.shutdownNow();
         server.close();
     }
@@ -139,17 +139,17 @@ abstract class SecureApiFixture {
         return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    static JsonNode json(HttpResponse<String> response) {
+    protected static JsonNode json(HttpResponse<String> response) {
         assertThat(response.statusCode()).as(response.body()).isBetween(200, 299);
         return Json.MAPPER.readTree(response.body());
     }
 
-    static void assertRefused(HttpResponse<String> response, int status, String message) {
+    protected static void assertRefused(HttpResponse<String> response, int status, String message) {
         assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
         assertThat(response.body()).contains(message);
     }
 
-    String token(String name, String role, Long seconds) throws Exception {
+    protected String token(String name, String role, Long seconds) throws Exception {
         return tokenBy(ROOT, name, role, seconds);
     }
 
@@ -162,12 +162,12 @@ abstract class SecureApiFixture {
         return joinTokenBy(ROOT, seconds);
     }
 
-    String joinTokenBy(String creator, Long seconds) throws Exception {
+    protected String joinTokenBy(String creator, Long seconds) throws Exception {
         var body = new Schemas.CreateJoinToken(seconds);
         return json(send(creator, "POST", "/v1/join-tokens", body)).path("secret").asString();
     }
 
-    HttpResponse<String> join(String token, int node, KeyPair keys) throws Exception {
+    protected HttpResponse<String> join(String token, int node, KeyPair keys) throws Exception {
         var body = new Schemas.Join(node, "127.0.0.1", Pem.of(keys.getPublic()), null, null);
         return send(token, "POST", "/v1/join", body);
     }

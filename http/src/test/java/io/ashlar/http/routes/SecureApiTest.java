@@ -86,8 +86,14 @@ class SecureApiTest extends SecureApiFixture {
 
     private void check(Operation operation, Map<String, String> tokens) throws Exception {
         String path = operation.path().replaceAll("\\{[^}]*}", "77");
-        assertThat(tokens).containsKey(operation.role());
         long before = fixture.metadata.state().index();
+        if (operation.role().equals("anyone")) {
+            assertThat(path).startsWith("/v1/sso");
+            assertThat(send("", operation.method(), path, null).statusCode()).isIn(200, 400, 404);
+            assertThat(fixture.metadata.state().index()).isEqualTo(before);
+            return;
+        }
+        assertThat(tokens).containsKey(operation.role());
         for (String stranger : List.of("", Secrets.newApiToken())) {
             HttpResponse<String> response = send(stranger, operation.method(), path, null);
             assertRefused(response, 401, "unauthenticated");

@@ -20,7 +20,8 @@ import java.util.TreeMap;
 public record Access(
         SortedMap<String, ApiToken> tokens,
         SortedMap<NodeId, String> nodeKeys,
-        List<String> revokedKeys) {
+        List<String> revokedKeys,
+        Optional<SsoSettings> sso) {
     public static final int TOKENS_MAX = 1024;
     public static final int REVOKED_KEYS_MAX = 4096;
     public static final Access EMPTY =
@@ -32,6 +33,18 @@ public record Access(
         revokedKeys = List.copyOf(revokedKeys);
     }
 
+    /** Without single sign-on. */
+    public Access(
+            SortedMap<String, ApiToken> tokens,
+            SortedMap<NodeId, String> nodeKeys,
+            List<String> revokedKeys) {
+        this(tokens, nodeKeys, revokedKeys, Optional.empty());
+    }
+
+    public Access withSso(Optional<SsoSettings> settings) {
+        return new Access(tokens, nodeKeys, revokedKeys, settings);
+    }
+
     public Optional<ApiToken> tokenWithHash(String hash) {
         return tokens.values().stream().filter(token -> token.hash().equals(hash)).findFirst();
     }
@@ -39,7 +52,7 @@ public record Access(
     public Access with(ApiToken token) {
         TreeMap<String, ApiToken> all = new TreeMap<>(tokens);
         all.put(token.name(), token);
-        return new Access(all, nodeKeys, revokedKeys);
+        return new Access(all, nodeKeys, revokedKeys, sso);
     }
 
     /** The tokens that it created pass to its own creator, so that they stay in that one's tree. */
@@ -50,7 +63,7 @@ public record Access(
             all.replaceAll((_, token) ->
                     token.creator().equals(name) ? token.withCreator(removed.creator()) : token);
         }
-        return new Access(all, nodeKeys, revokedKeys);
+        return new Access(all, nodeKeys, revokedKeys, sso);
     }
 
     /**
@@ -77,7 +90,7 @@ public record Access(
         Access without = withoutNode(node);
         TreeMap<NodeId, String> all = new TreeMap<>(without.nodeKeys);
         all.put(node, key);
-        return new Access(tokens, all, without.revokedKeys);
+        return new Access(tokens, all, without.revokedKeys, sso);
     }
 
     /** Revokes the node's key. */
@@ -92,6 +105,6 @@ public record Access(
         if (revoked.size() > REVOKED_KEYS_MAX) {
             revoked.removeFirst();
         }
-        return new Access(tokens, all, revoked);
+        return new Access(tokens, all, revoked, sso);
     }
 }

@@ -3,6 +3,7 @@ package io.ashlar.metadata.access;
 import io.ashlar.common.Check;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.model.Command;
+import java.util.Optional;
 
 /** The commands for tokens, node keys and the audit log. */
 public sealed interface AccessCommand extends Command {
@@ -61,4 +62,9 @@ public sealed interface AccessCommand extends Command {
      */
     record ConcludeRequest(AdminRequest request, int status, String answer)
             implements AccessCommand, Request {}
+
+    /**
+     * @param settings empty to turn single sign-on off
+     */
+    record SetSso(Optional<SsoSettings> settings) implements AccessCommand, Version3 {}
 }

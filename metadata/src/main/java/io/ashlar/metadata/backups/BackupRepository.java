@@ -25,10 +25,16 @@ public record BackupRepository(
      *
      * @param usesCredentialChain whether each node finds credentials in its own environment
      * @param usesVirtualHost whether the bucket is a part of the endpoint's host name
+     * @param objectLockSeconds how long S3 Object Lock keeps what a backup needs; 0 for no locks
+     * @param asOfMillis if not 0, the repository is only read, as it was at that time
      */
     public record Options(
-            boolean hasSessionToken, boolean usesCredentialChain, boolean usesVirtualHost) {
-        public static final Options NONE = new Options(false, false, false);
+            boolean hasSessionToken,
+            boolean usesCredentialChain,
+            boolean usesVirtualHost,
+            long objectLockSeconds,
+            long asOfMillis) {
+        public static final Options NONE = new Options(false, false, false, 0, 0);
     }
 
     /** With only the fields of format version 2. */

@@ -52,6 +52,8 @@ public final class ControlLoop {
     private final LongSupplier wallMillis;
     private final Duration tick;
     private final PlacementController controller;
+    private final LockTimes lockTimes = new LockTimes();
+    private boolean isAdvancingClock;
     private boolean wasLeader;
     private boolean ended;
     private int pending;
@@ -111,12 +113,27 @@ public final class ControlLoop {
         boolean isLeader = metadata.isLeader();
         if (isLeader && !wasLeader) {
             controller.restart();
+            lockTimes.restart();
         }
         wasLeader = isLeader;
         if (isLeader && pending == 0 && !Isolation.isIsolated(metadata, self, isReachable)) {
             plan();
         }
+        if (isLeader) {
+            advanceLockClock();
+        }
         shard.schedule(tick.toNanos(), this::tick);
+    }
+
+    private void advanceLockClock() {
+        if (!isAdvancingClock) {
+            lockTimes
+                    .step(metadata.state().locks(), clock.nanos())
+                    .ifPresent(command -> {
+                        isAdvancingClock = true;
+                        metadata.submit(command, shard, _ -> isAdvancingClock = false);
+                    });
+        }
     }
 
     private void plan() {

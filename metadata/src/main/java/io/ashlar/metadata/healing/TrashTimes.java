@@ -50,7 +50,9 @@ final class TrashTimes {
             long passedNanos = nowNanos - begin;
             long leftMillis = trashed.leftMillis() - TimeUnit.NANOSECONDS.toMillis(passedNanos);
             if (leftMillis <= 0) {
-                if (commands.size() < max && volume.layers().protectedSnapshots().isEmpty()) {
+                if (commands.size() < max
+                        && volume.layers().protectedSnapshots().isEmpty()
+                        && !state.locks().trash().containsKey(volume.id())) {
                     commands.add(new VolumeCommand.PurgeVolume(volume.id(), trashed.millis()));
                 }
             } else if (passedNanos >= NOTED_EVERY.toNanos() / 2

@@ -5,6 +5,7 @@ import io.ashlar.metadata.backups.rules.FillRules;
 import io.ashlar.metadata.hosts.rules.FreedLuns;
 import io.ashlar.metadata.hosts.rules.MappingRules;
 import io.ashlar.metadata.jobs.rules.VolumeJobs;
+import io.ashlar.metadata.locks.rules.LockConstraints;
 import io.ashlar.metadata.mirrors.rules.MirrorConstraints;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
@@ -43,7 +44,11 @@ public final class Constraints {
     private static Result ofVersion3(Step step, Command command, Result result) {
         ControlState after = VolumeJobs.tidied(new StateChange(step.state(), result.state()));
         after = SettingRules.recorded(command, new StateChange(step.state(), after));
-        Result refusal = step.checksQuotas() ? Shares.refusal(step, command, after) : null;
+        after = LockConstraints.recorded(new StateChange(step.state(), after));
+        Result refusal = LockConstraints.refusal(step, command, after);
+        if (refusal == null && step.checksQuotas()) {
+            refusal = Shares.refusal(step, command, after);
+        }
         return refusal != null ? refusal : new Result(after, result.outcome());
     }
 

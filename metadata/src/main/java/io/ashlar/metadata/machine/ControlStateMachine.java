@@ -15,6 +15,8 @@ import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.rules.HostRules;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.rules.JobRules;
+import io.ashlar.metadata.locks.LockCommand;
+import io.ashlar.metadata.locks.rules.LockRules;
 import io.ashlar.metadata.mirrors.MirrorCommand;
 import io.ashlar.metadata.mirrors.rules.MirrorRules;
 import io.ashlar.metadata.model.Command;
@@ -89,6 +91,7 @@ public final class ControlStateMachine {
             case BackupCommand c -> BackupRules.apply(step, c);
             case MirrorCommand c -> MirrorRules.apply(step, c);
             case AccessCommand c -> AccessRules.apply(step, c);
+            case LockCommand c -> LockRules.apply(step, c);
             case HealthCommand c -> HealthMuteRules.apply(step, c);
             default -> throw new IllegalArgumentException("no rules for " + command.getClass());
         };

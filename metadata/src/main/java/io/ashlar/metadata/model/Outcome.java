@@ -39,7 +39,11 @@ public sealed interface Outcome {
         /** A project would exceed a quota. */
         QUOTA(7),
         /** It is beyond what a project may do. */
-        FORBIDDEN(8);
+        FORBIDDEN(8),
+        /** A lock forbids it. */
+        LOCKED(9),
+        /** The cluster lock delays it. The message is only a noun phrase for the change. */
+        DELAYED(10);
 
         private final int code;
 

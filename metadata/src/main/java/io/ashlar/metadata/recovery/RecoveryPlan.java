@@ -153,7 +153,11 @@ public final class RecoveryPlan {
         }
         state =
                 state.withAccess(
-                        new Access(old.access().tokens(), keys, old.access().revokedKeys()));
+                        new Access(
+                                old.access().tokens(),
+                                keys,
+                                old.access().revokedKeys(),
+                                old.access().sso()));
     }
 
     private void recoverGroups() {

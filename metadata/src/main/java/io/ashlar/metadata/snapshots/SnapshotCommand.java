@@ -1,6 +1,7 @@
 package io.ashlar.metadata.snapshots;
 
 import io.ashlar.common.Check;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.CopyPointKey;
@@ -162,7 +163,12 @@ public sealed interface SnapshotCommand extends Command {
             implements SnapshotCommand, Version2 {}
 
     /** Makes a schedule of snapshots, or changes the one of that name. */
-    record SetSchedule(SnapshotSchedule schedule) implements SnapshotCommand {}
+    record SetSchedule(SnapshotSchedule schedule) implements SnapshotCommand {
+        @Override
+        public int formatVersion() {
+            return schedule.lockSeconds() == 0 ? FormatVersion.BASELINE : 3;
+        }
+    }
 
     /** Deletes a schedule; the snapshots that it took stay. */
     record DeleteSchedule(String name) implements SnapshotCommand {}

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param atSeconds the offset into each period, counted from midnight UTC, Thursday, 1 January 1970
  * @param keep how many of its snapshots each volume keeps
  * @param doneMillis the last scheduled time that was handled
+ * @param lockSeconds how long each of its snapshots is locked; anything but 0 needs format version
+ *     3
  */
 public record SnapshotSchedule(
         String name,
@@ -33,12 +35,29 @@ public record SnapshotSchedule(
         long everySeconds,
         long atSeconds,
         int keep,
-        long doneMillis) {
+        long doneMillis,
+        long lockSeconds) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("-yyyyMMdd-HHmm", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Pattern TIME_PATTERN = Pattern.compile("-\\d{8}-\\d{4}");
     private static final long MINUTE = 60;
     private static final long YEAR = 366 * 24 * 60 * MINUTE;
+
+    /** Without locks. */
+    public SnapshotSchedule(
+            String name,
+            SortedSet<VolumeId> volumes,
+            long everySeconds,
+            long atSeconds,
+            int keep,
+            long doneMillis) {
+        this(name, volumes, everySeconds, atSeconds, keep, doneMillis, 0);
+    }
+
+    public SnapshotSchedule locking(long seconds) {
+        return new SnapshotSchedule(
+                name, volumes, everySeconds, atSeconds, keep, doneMillis, seconds);
+    }
 
     /** The latest scheduled time up to now, in milliseconds since 1970. */
     public long due(long nowMillis) {
@@ -93,6 +112,11 @@ public record SnapshotSchedule(
                     + " snapshots; choose 1 to "
                     + (Limits.SNAPSHOTS_PER_VOLUME_MAX - 1);
         }
+        if (lockSeconds < 0 || lockSeconds / everySeconds >= Limits.SNAPSHOTS_PER_VOLUME_MAX - 2) {
+            return "its locked snapshots would exceed a volume's "
+                    + Limits.SNAPSHOTS_PER_VOLUME_MAX
+                    + "; choose a shorter lock, or a longer period";
+        }
         return null;
     }
 
@@ -105,15 +129,18 @@ public record SnapshotSchedule(
                 everySeconds,
                 atSeconds,
                 keep,
-                doneMillis);
+                doneMillis,
+                lockSeconds);
     }
 
     public SnapshotSchedule named(String other) {
-        return new SnapshotSchedule(other, volumes, everySeconds, atSeconds, keep, doneMillis);
+        return new SnapshotSchedule(
+                other, volumes, everySeconds, atSeconds, keep, doneMillis, lockSeconds);
     }
 
     /** A copy with another last handled time, which may be earlier if a clock was ahead. */
     public SnapshotSchedule done(long millis) {
-        return new SnapshotSchedule(name, volumes, everySeconds, atSeconds, keep, millis);
+        return new SnapshotSchedule(
+                name, volumes, everySeconds, atSeconds, keep, millis, lockSeconds);
     }
 }

@@ -19,6 +19,7 @@ import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.jobs.JobBoard;
+import io.ashlar.metadata.locks.LockBook;
 import io.ashlar.metadata.mirrors.MirrorBook;
 import io.ashlar.metadata.model.MapByVolume;
 import io.ashlar.metadata.model.QosLimits;
@@ -101,7 +102,8 @@ public record ControlState(
         Projects projects,
         BackupBook backups,
         MirrorBook mirrors,
-        SiteBook sites)
+        SiteBook sites,
+        LockBook locks)
         implements VolumeLookup {
     private static final UUID NO_CLUSTER = new UUID(0, 0);
     private static final ControlState INITIAL =
@@ -131,7 +133,8 @@ public record ControlState(
                     Projects.EMPTY,
                     BackupBook.EMPTY,
                     MirrorBook.EMPTY,
-                    SiteBook.EMPTY);
+                    SiteBook.EMPTY,
+                    LockBook.EMPTY);
 
     public ControlState {
         volumes = VolumeTable.of(volumes);
@@ -535,6 +538,12 @@ public record ControlState(
         return next.done();
     }
 
+    public ControlState withLocks(LockBook others) {
+        Draft next = new Draft(this);
+        next.locks = others;
+        return next.done();
+    }
+
     public ControlState withSites(SiteBook others) {
         Draft next = new Draft(this);
         next.sites = others;
@@ -597,6 +606,7 @@ public record ControlState(
         BackupBook backups;
         MirrorBook mirrors;
         SiteBook sites;
+        LockBook locks;
 
         Draft(ControlState from) {
             index = from.index;
@@ -625,6 +635,7 @@ public record ControlState(
             backups = from.backups;
             mirrors = from.mirrors;
             sites = from.sites;
+            locks = from.locks;
         }
 
         ControlState done() {
@@ -654,7 +665,8 @@ public record ControlState(
                     projects,
                     backups,
                     mirrors,
-                    sites);
+                    sites,
+                    locks);
         }
     }
 

@@ -12,6 +12,7 @@ import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.hosts.MappingTarget;
 import io.ashlar.metadata.jobs.JobBoard;
 import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.locks.LockBook;
 import io.ashlar.metadata.mirrors.MirrorBook;
 import io.ashlar.metadata.model.LazyMap;
 import io.ashlar.metadata.model.SortedMaps;
@@ -121,7 +122,14 @@ public final class ProjectView {
                         Collections.emptySortedMap(),
                         ofOwnVolumes(state.backups().bases())),
                 MirrorBook.of(List.of(), ofOwnVolumes(state.mirrors().byVolume()).values()),
-                new SiteBook(state.sites().preferred(), ofOwnHosts(state.sites().hosts())));
+                new SiteBook(state.sites().preferred(), ofOwnHosts(state.sites().hosts())),
+                new LockBook(
+                        state.locks().clockMillis(),
+                        state.locks().settings(),
+                        ofOwnVolumes(state.locks().snapshots()),
+                        ofOwnVolumes(state.locks().trash()),
+                        List.of(),
+                        List.of()));
     }
 
     private SortedMap<String, SortedMap<Integer, Mapping>> mappings() {

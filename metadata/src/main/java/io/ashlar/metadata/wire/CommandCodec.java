@@ -403,6 +403,8 @@ public final class CommandCodec {
             case VolumeCommand.LimitVolume(var volume, var limits) ->
                     QosCodec.writeLimits(
                             out.writeByte(LIMIT_VOLUME).writeLong(volume.value()), limits);
+            case SnapshotCommand.SetSchedule c when c.schedule().lockSeconds() != 0 ->
+                    ProtoCommandCodec.write(out.writeByte(PROTOBUF), c);
             case SnapshotCommand.SetSchedule(var schedule) ->
                     ScheduleCodec.write(out.writeByte(SET_SCHEDULE), schedule);
             case SnapshotCommand.DeleteSchedule(var name) ->

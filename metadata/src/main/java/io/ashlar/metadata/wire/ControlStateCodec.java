@@ -24,6 +24,7 @@ import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.jobs.JobBoard;
+import io.ashlar.metadata.locks.LockBook;
 import io.ashlar.metadata.mirrors.MirrorBook;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
@@ -276,7 +277,8 @@ public final class ControlStateCodec {
                 Projects.EMPTY,
                 BackupBook.EMPTY,
                 MirrorBook.EMPTY,
-                SiteBook.EMPTY);
+                SiteBook.EMPTY,
+                LockBook.EMPTY);
     }
 
     private static void readReservations(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {

@@ -38,4 +38,12 @@ final class NestedCommands {
         }
         return command;
     }
+
+    static <T extends Command> T read(ByteString bytes, Class<T> type) {
+        Command command = read(bytes);
+        if (!type.isInstance(command)) {
+            throw new WireFormatException("a nested command that is no " + type.getSimpleName());
+        }
+        return type.cast(command);
+    }
 }

@@ -101,7 +101,9 @@ final class ProtoBackupCodec {
                 .setSecrets(toMessage(repository.secrets()))
                 .setHasSessionToken(repository.options().hasSessionToken())
                 .setUsesCredentialChain(repository.options().usesCredentialChain())
-                .setUsesVirtualHost(repository.options().usesVirtualHost());
+                .setUsesVirtualHost(repository.options().usesVirtualHost())
+                .setObjectLockSeconds(repository.options().objectLockSeconds())
+                .setAsOfMillis(repository.options().asOfMillis());
     }
 
     private static BackupRepository repository(Proto.BackupRepository message) {
@@ -116,7 +118,9 @@ final class ProtoBackupCodec {
                 new BackupRepository.Options(
                         message.getHasSessionToken(),
                         message.getUsesCredentialChain(),
-                        message.getUsesVirtualHost()));
+                        message.getUsesVirtualHost(),
+                        message.getObjectLockSeconds(),
+                        message.getAsOfMillis()));
     }
 
     static Proto.Sealed.Builder toMessage(Sealed sealed) {

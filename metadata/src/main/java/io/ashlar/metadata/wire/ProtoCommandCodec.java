@@ -9,6 +9,7 @@ import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.hosts.HostCommand;
+import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.mirrors.MirrorCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.projects.ProjectCommand;
@@ -154,6 +155,11 @@ public final class ProtoCommandCodec {
             case ClusterCommand.SetLayout(var replicas, var layout) ->
                     message.setSetLayout(ProtoLayoutCodec.toMessage(replicas, layout));
             case ClusterCommand.PreferSite(var site) -> message.setPreferSite(site);
+            case LockCommand c -> ProtoLockCodec.write(message, c);
+            case SnapshotCommand.SetSchedule c ->
+                    message.setSetLockingSchedule(ProtoLockCodec.toMessage(c));
+            case AccessCommand.SetSso(var settings) ->
+                    message.setSetSso(ProtoSsoCodec.toMessage(settings));
             case HostCommand.SetHostSite(var host, var site) ->
                     message.getSetHostSiteBuilder().setHost(host).setSite(site);
             default -> throw new IllegalArgumentException("no encoding for " + command.getClass());
@@ -265,6 +271,16 @@ public final class ProtoCommandCodec {
                     ProtoLayoutCodec.readCreation(message.getCreatePoolWithLayout());
             case SET_LAYOUT -> ProtoLayoutCodec.readChange(message.getSetLayout());
             case PREFER_SITE -> new ClusterCommand.PreferSite(message.getPreferSite());
+            case LOCK_SNAPSHOT,
+                    TAKE_LOCKED,
+                    SET_LOCKING_SCHEDULE,
+                    SET_LOCK,
+                    DELAY_CHANGE,
+                    CANCEL_CHANGE,
+                    VOTE_RELEASE,
+                    ADVANCE_LOCK_CLOCK ->
+                    ProtoLockCodec.read(message);
+            case SET_SSO -> new AccessCommand.SetSso(ProtoSsoCodec.read(message.getSetSso()));
             case SET_HOST_SITE ->
                     new HostCommand.SetHostSite(
                             message.getSetHostSite().getHost(), message.getSetHostSite().getSite());

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.wire;
 
-import com.google.protobuf.ByteString;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.data.DeviceClass;
@@ -35,7 +34,7 @@ final class ProtoLayoutCodec {
 
     static Command read(Proto.DescribeNode message) {
         return new ClusterCommand.DescribeNode(
-                nested(message.getAnnounce(), ClusterCommand.Announce.class),
+                NestedCommands.read(message.getAnnounce(), ClusterCommand.Announce.class),
                 traits(message.getTraits()));
     }
 
@@ -63,22 +62,14 @@ final class ProtoLayoutCodec {
 
     static Command readCreation(Proto.WithLayout message) {
         return new ClusterCommand.CreatePoolWithLayout(
-                nested(message.getChange(), ClusterCommand.CreatePool.class),
+                NestedCommands.read(message.getChange(), ClusterCommand.CreatePool.class),
                 layout(message.getLayout()));
     }
 
     static Command readChange(Proto.WithLayout message) {
         return new ClusterCommand.SetLayout(
-                nested(message.getChange(), ClusterCommand.SetReplicas.class),
+                NestedCommands.read(message.getChange(), ClusterCommand.SetReplicas.class),
                 layout(message.getLayout()));
-    }
-
-    private static <T extends Command> T nested(ByteString bytes, Class<T> type) {
-        Command command = NestedCommands.read(bytes);
-        if (!type.isInstance(command)) {
-            throw new WireFormatException("a nested command that is no " + type.getSimpleName());
-        }
-        return type.cast(command);
     }
 
     static void write(Proto.State.Builder message, ControlState state) {

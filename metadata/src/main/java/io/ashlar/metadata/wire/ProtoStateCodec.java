@@ -56,6 +56,10 @@ public final class ProtoStateCodec {
         ProtoMirrorCodec.write(message, state.mirrors());
         message.addAllPoolCodings(ProtoCodingCodec.codings(state));
         ProtoLayoutCodec.write(message, state);
+        ProtoLockCodec.write(message, state);
+        if (state.access().sso().isPresent()) {
+            message.setSso(ProtoSsoCodec.toMessage(state.access().sso()));
+        }
         return message.build();
     }
 
@@ -86,6 +90,8 @@ public final class ProtoStateCodec {
         state = ProtoDeviceCodec.withDrainingDevices(state, message.getDrainingDevicesList());
         state = ProtoPortalCodec.withRdmaPortals(state, message.getRdmaPortalsList());
         state = ProtoLayoutCodec.read(message, state);
+        state = ProtoLockCodec.read(message, state);
+        state = state.withAccess(state.access().withSso(ProtoSsoCodec.read(message.getSso())));
         return ProtoCodingCodec.withCodings(state, message.getPoolCodingsList());
     }
 

@@ -98,7 +98,7 @@ public final class BackupSamples {
                         "",
                         "",
                         REPOSITORY.secrets(),
-                        new BackupRepository.Options(true, true, true));
+                        new BackupRepository.Options(true, true, true, 86_400, 5));
         return List.of(
                 new BackupCommand.SetBackupPolicy(
                         "gold", policy.volumes(), policy.settings().with(selection), SERIES, 1000),

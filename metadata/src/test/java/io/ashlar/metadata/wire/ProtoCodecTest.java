@@ -27,6 +27,8 @@ import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.MappingMode;
 import io.ashlar.metadata.hosts.MappingTarget;
+import io.ashlar.metadata.locks.LockCommand;
+import io.ashlar.metadata.locks.LockSettings;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.JobStamp;
@@ -194,10 +196,33 @@ class ProtoCodecTest {
                     new ClusterCommand.PreferSite(""),
                     new HostCommand.SetHostSite("host", "a"));
 
-    private static final List<Command.Version2> SAMPLES =
-            Stream.concat(
+    private static final List<Command> LOCK_SAMPLES =
+            List.of(
+                    new SnapshotCommand.SetSchedule(SnapshotHistory.LOCKING),
+                    new LockCommand.LockSnapshot(new VolumeId(1), 2, 3000, 4000),
+                    new LockCommand.TakeLocked(
+                            new SnapshotCommand.TakeSnapshots(
+                                    List.of(
+                                            new SnapshotCommand.TakeSnapshots.Part(
+                                                    new VolumeId(1), 2)),
+                                    "s",
+                                    3000),
+                            60),
+                    new LockCommand.SetLock(new LockSettings(1, 2, 3)),
+                    new LockCommand.DelayChange(
+                            new SnapshotCommand.SetSchedule(SnapshotHistory.LOCKING), 1000),
+                    new LockCommand.CancelChange(7),
+                    new LockCommand.VoteRelease(new NodeId(2), Optional.of(new VolumeId(1)), 1000),
+                    new LockCommand.VoteRelease(new NodeId(2), Optional.empty(), 1000),
+                    new LockCommand.AdvanceLockClock(1000, 2000),
+                    new AccessCommand.SetSso(Optional.of(SnapshotHistory.SSO)),
+                    new AccessCommand.SetSso(Optional.empty()));
+
+    private static final List<Command> SAMPLES =
+            Stream.<Command>concat(
                             Stream.concat(OWN_SAMPLES.stream(), MirrorSamples.commands()),
-                            Stream.concat(CODING_SAMPLES.stream(), LAYOUT_SAMPLES.stream()))
+                            Stream.of(CODING_SAMPLES, LAYOUT_SAMPLES, LOCK_SAMPLES)
+                                    .flatMap(List::stream))
                     .toList();
 
     private static ByteBuf encoded(Command command) {

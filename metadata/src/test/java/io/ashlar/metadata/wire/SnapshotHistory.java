@@ -27,6 +27,7 @@ import io.ashlar.metadata.access.ApiToken;
 import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.access.DoneRequest;
 import io.ashlar.metadata.access.Role;
+import io.ashlar.metadata.access.SsoSettings;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
@@ -48,11 +49,15 @@ import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingMode;
 import io.ashlar.metadata.hosts.MappingTarget;
 import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.locks.Deadline;
+import io.ashlar.metadata.locks.LockBook;
+import io.ashlar.metadata.locks.LockSettings;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.projects.ProjectAmounts;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.projects.SettingOwners;
@@ -86,6 +91,18 @@ import java.util.function.UnaryOperator;
  * say. A new version adds a step at the end, and changes none.
  */
 final class SnapshotHistory {
+    static final SnapshotSchedule LOCKING =
+            new SnapshotSchedule(
+                    "locking", new TreeSet<>(Set.of(new VolumeId(1))), 3600, 60, 2, 1000, 7200);
+    static final SsoSettings SSO =
+            new SsoSettings(
+                    "https://id.example.com",
+                    "ashlar",
+                    "ca",
+                    "groups",
+                    3600,
+                    List.of(new SsoSettings.Grant("web-team", Role.OPERATOR, "web")));
+
     /** The first that was released. */
     static final int OLDEST = 18;
 
@@ -506,7 +523,7 @@ final class SnapshotHistory {
                                                 state.index() + 1)
                                         .toArray(Command[]::new))
                         .state();
-        return new Snapshot(withLayouts(withCoding(state)), snapshot.sessions());
+        return new Snapshot(withLocks(withLayouts(withCoding(state))), snapshot.sessions());
     }
 
     private static ControlState withLayouts(ControlState state) {
@@ -685,5 +702,31 @@ final class SnapshotHistory {
                 new Recovery(
                         3000, 2500, 3001, 1029, 2053, positions, true, held, recovery.asFormer());
         return new Snapshot(snapshot.state().withRecovery(recovery), snapshot.sessions());
+    }
+
+    private static ControlState withLocks(ControlState state) {
+        var volume = new VolumeId(1);
+        var deadline = new Deadline(5000, 6000);
+        return state.withSchedules(SortedMaps.with(state.schedules(), LOCKING.name(), LOCKING))
+                .withAccess(state.access().withSso(Optional.of(SSO)))
+                .withLocks(
+                        LockBook.EMPTY
+                                .withClock(1000)
+                                .with(new LockSettings(1, 2, 3))
+                                .with(volume, new TreeMap<>(Map.of(1L, deadline)))
+                                .withTrash(new TreeMap<>(Map.of(volume, deadline)))
+                                .withPending(
+                                        List.of(
+                                                new LockBook.PendingChange(
+                                                        7,
+                                                        new SnapshotCommand.SetSchedule(LOCKING),
+                                                        "a change",
+                                                        deadline)))
+                                .withVotes(
+                                        List.of(
+                                                new LockBook.ReleaseVote(
+                                                        new NodeId(1),
+                                                        Optional.of(volume),
+                                                        deadline))));
     }
 }

@@ -88,6 +88,8 @@ final class Operator {
                                         null,
                                         null,
                                         null,
+                                        null,
+                                        null,
                                         null)));
         home.ensure(
                 scheduler,
@@ -118,7 +120,7 @@ final class Operator {
                         api.schedules.set(
                                 NAME,
                                 new Schemas.SetSchedule(
-                                        WriteHistory.VOLUMES, PERIOD_SECONDS, null, KEPT)));
+                                        WriteHistory.VOLUMES, PERIOD_SECONDS, null, KEPT, null)));
         home.ensure(
                 scheduler,
                 "create the project",

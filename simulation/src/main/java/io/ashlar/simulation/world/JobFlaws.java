@@ -149,6 +149,7 @@ final class JobFlaws {
                 state.projects(),
                 state.backups(),
                 state.mirrors(),
-                state.sites());
+                state.sites(),
+                state.locks());
     }
 }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A running {@code bin/s3-server}. */
+/** A running {@code bin/s3-server} or {@code bin/radosgw}. */
 final class S3Server implements AutoCloseable {
     static final String KEY_ID = "writer";
     static final String SECRET = "a-secret-that-no-log-may-show";
@@ -27,11 +27,15 @@ final class S3Server implements AutoCloseable {
 
     /** Uses nine ports from {@code port} on. */
     S3Server(Path directory, int port) throws Exception {
+        this("s3-server", directory, port);
+    }
+
+    S3Server(String script, Path directory, int port) throws Exception {
         this.directory = directory;
         this.port = port;
         var builder =
                 new ProcessBuilder(
-                        System.getProperty("ashlar.home") + "/bin/s3-server",
+                        System.getProperty("ashlar.home") + "/bin/" + script,
                         directory.toString(),
                         Integer.toString(port));
         builder.environment().putAll(CREDENTIALS);
@@ -91,6 +95,6 @@ final class S3Server implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        process.destroyForcibly().waitFor();
+        Program.end(process);
     }
 }

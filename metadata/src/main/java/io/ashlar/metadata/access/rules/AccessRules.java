@@ -4,6 +4,7 @@ import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.ApiToken;
 import io.ashlar.metadata.access.Role;
+import io.ashlar.metadata.access.SsoSettings;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.model.Outcome.Reason;
@@ -23,6 +24,7 @@ public final class AccessRules {
             case AccessCommand.CreateToken c -> createToken(step, c.token());
             case AccessCommand.IssueToken c -> issueToken(step, c);
             case AccessCommand.RevokeToken c -> revokeToken(step, c);
+            case AccessCommand.SetSso c -> setSso(step, c);
             case AccessCommand.RevokeTokenTree c -> revokeTokenTree(step, c);
             case AccessCommand.SetNodeKey c -> setNodeKey(step, c);
             case AccessCommand.Administer c -> AdministrationRules.administer(step, c);
@@ -134,5 +136,13 @@ public final class AccessRules {
         }
         return step.applied(
                 step.state().withAccess(access.withNodeKey(command.node(), command.key())));
+    }
+
+    private static Result setSso(Step step, AccessCommand.SetSso command) {
+        String problem = command.settings().map(SsoSettings::problem).orElse(null);
+        return problem != null
+                ? step.rejected(Reason.INVALID, problem)
+                : step.applied(
+                        step.state().withAccess(step.state().access().withSso(command.settings())));
     }
 }

@@ -197,7 +197,8 @@ final class MirrorEdit {
     }
 
     void deleteUnlessInUse(VolumeId id, long layer) {
-        if (!state.mappingBook().snapshotViews().containsValue(new MappingBook.Source(id, layer))) {
+        if (!state.mappingBook().snapshotViews().containsValue(new MappingBook.Source(id, layer))
+                && !state.locks().isLocked(id, layer)) {
             state =
                     SnapshotRules.deferDeletion(
                                     step(), new SnapshotCommand.DeferSnapshotDeletion(id, layer))

@@ -27,6 +27,13 @@ final class ScheduleRules {
             return step.rejected(
                     Reason.INVALID, "schedule " + Names.quoted(schedule.name()) + ": " + problem);
         }
+        if (schedule.lockSeconds() > state.locks().settings().lockSecondsMax()) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "schedule "
+                            + Names.quoted(schedule.name())
+                            + ": its lock exceeds the cluster's maximum; choose a shorter one, or ask an administrator to raise 'ashlar lock set --max'");
+        }
         if (!state.projects().admits(schedule.name())) {
             return step.rejected(
                     Reason.INVALID,

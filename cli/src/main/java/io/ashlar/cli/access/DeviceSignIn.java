@@ -1,0 +1,57 @@
+package io.ashlar.cli.access;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.common.PrintableText;
+import java.io.PrintWriter;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The OAuth device flow: the person signs in with a browser on any machine. */
+public final class DeviceSignIn {
+    /** RFC 8628, section 3.5. */
+    private static final long SLOW_DOWN_SECONDS = 5;
+
+    private DeviceSignIn() {}
+
+    /**
+     * Returns an API token.
+     *
+     * @param client without a token
+     */
+    public static String run(ClusterClient client, @Nullable String project, PrintWriter out) {
+        var begun =
+                ClusterClient.convert(
+                        client.change("POST", "/v1/sso/devices", null), Schemas.SsoDevice.class);
+        out.printf(
+                        "open %s and confirm the code %s%n",
+                        PrintableText.escape(begun.url()), PrintableText.escape(begun.userCode()))
+                .flush();
+        var request =
+                new Schemas.CompleteSso(begun.deviceSecret(), null, null, null, null, project);
+        long interval = Math.max(1, begun.intervalSeconds());
+        for (long waited = 0; waited < begun.expiresSeconds(); waited += interval) {
+            sleep(interval);
+            try {
+                return client.post("/v1/sso/tokens", request, Schemas.NewToken.class).secret();
+            } catch (CliException e) {
+                if (e.hasApiCode("slow_down")) {
+                    interval += SLOW_DOWN_SECONDS;
+                } else if (!e.hasApiCode("authorization_pending")) {
+                    throw e;
+                }
+            }
+        }
+        throw CliException.failed("the code has expired; run the command again");
+    }
+
+    private static void sleep(long seconds) {
+        try {
+            Thread.sleep(Duration.ofSeconds(seconds));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw CliException.failed("interrupted; run the command again");
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.ashlar.cli.access;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
+import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.text.Table;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar lock}. */
+@Command(
+        name = "lock",
+        description = {
+            "Keep a stolen token from destroying data: the cluster lock.",
+            "It delays changes that weaken schedules, backup policies, repositories or itself. See also 'ashlar snapshot lock'."
+        })
+public final class LockCommand {
+    private static final String PATH = "/v1/locks";
+
+    @Command(name = "show", description = "Show the cluster lock, and the changes that it delays.")
+    void show(@Mixin Connection connection) {
+        print(connection, connection.client().get(PATH));
+    }
+
+    @Command(
+            name = "set",
+            description = {
+                "Turn the cluster lock on, or change it.",
+                "Once it is on, a weaker setting takes effect only after the delay."
+            })
+    void set(
+            @Mixin Connection connection,
+            @Option(
+                            names = "--delay",
+                            paramLabel = "TIME",
+                            description =
+                                    "How long a weakening change waits, for example 3d; 0 turns the lock off.")
+                    @Nullable String delay,
+            @Option(
+                            names = "--trash-min",
+                            paramLabel = "TIME",
+                            description = "How long a deleted volume cannot be purged.")
+                    @Nullable String trash,
+            @Option(
+                            names = "--max",
+                            paramLabel = "TIME",
+                            description =
+                                    "The longest lock of a snapshot or a repository; at first 90d.")
+                    @Nullable String max) {
+        if (delay == null && trash == null && max == null) {
+            throw connection.usage("give --delay, --trash-min or --max");
+        }
+        print(
+                connection,
+                connection
+                        .client()
+                        .change(
+                                "PATCH",
+                                PATH,
+                                new Schemas.SetLocks(
+                                        connection.optionalSeconds(max),
+                                        connection.optionalSeconds(delay),
+                                        connection.optionalSeconds(trash))));
+    }
+
+    @Command(name = "cancel", description = "Cancel a delayed change.")
+    void cancel(
+            @Mixin Connection connection,
+            @Parameters(
+                            paramLabel = "ID",
+                            arity = "0..1",
+                            description = "As 'ashlar lock show' lists it.")
+                    @Nullable Long id,
+            @Option(names = "--all", description = "Cancel all of them.") boolean all) {
+        if ((id == null) != all) {
+            throw connection.usage("give either an id or --all");
+        }
+        ClusterClient client = connection.client();
+        List<Long> ids =
+                id != null
+                        ? List.of(id)
+                        : client.get(PATH, Schemas.Locks.class).changes().stream()
+                                .map(Schemas.DelayedChange::id)
+                                .toList();
+        ids.forEach(each -> client.change("DELETE", PATH + "/changes/" + each, null));
+        print(connection, client.get(PATH));
+    }
+
+    @Command(
+            name = "release",
+            description = {
+                "End locks early.",
+                "Run it with --local as root on a majority of the servers, within an hour."
+            })
+    void release(
+            @Mixin Connection connection,
+            @Parameters(
+                            paramLabel = "VOLUME",
+                            arity = "0..1",
+                            description = "End the locks of this volume and its snapshots.")
+                    @Nullable String volume,
+            @Option(names = "--all", description = "End all locks, and the cluster lock.")
+                    boolean all) {
+        if ((volume == null) != all) {
+            throw connection.usage("give either a volume or --all");
+        }
+        JsonNode json =
+                connection
+                        .client()
+                        .change("POST", PATH + "/release", new Schemas.ReleaseLocks(volume, all));
+        int missing = ClusterClient.convert(json, Schemas.Released.class).missingVotes();
+        connection.print(
+                json,
+                () ->
+                        missing == 0
+                                ? "the locks have ended\n"
+                                : "this server has voted; run the same on "
+                                        + missing
+                                        + " more within an hour\n");
+    }
+
+    private static void print(Connection connection, JsonNode json) {
+        connection.print(json, () -> text(ClusterClient.convert(json, Schemas.Locks.class)));
+    }
+
+    private static String text(Schemas.Locks locks) {
+        var text =
+                new StringBuilder(
+                        locks.delaySeconds() == 0
+                                ? "the cluster lock is off\n"
+                                : "the cluster lock delays changes by "
+                                        + TimeSpan.format(locks.delaySeconds())
+                                        + ", and keeps deleted volumes for at least "
+                                        + TimeSpan.format(locks.trashSecondsMin())
+                                        + "\n");
+        text.append(
+                "locked snapshots: "
+                        + locks.lockedSnapshots()
+                        + "; the longest lock is "
+                        + TimeSpan.format(locks.lockSecondsMax())
+                        + "\n");
+        for (Schemas.ReleaseVote vote : locks.votes()) {
+            text.append(
+                    "node "
+                            + vote.node()
+                            + " has voted to release "
+                            + (vote.volume() == null ? "all locks" : "volume " + vote.volume())
+                            + "\n");
+        }
+        Table table = new Table("ID", "DUE", "CHANGE");
+        locks.changes()
+                .forEach(change -> table.row(change.id(), change.due(), change.description()));
+        return locks.changes().isEmpty() ? text.toString() : text + "\n" + table.render();
+    }
+}

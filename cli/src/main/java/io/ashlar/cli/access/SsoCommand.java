@@ -1,0 +1,122 @@
+package io.ashlar.cli.access;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
+import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.common.TextFile;
+import io.ashlar.cli.text.Table;
+import io.ashlar.common.PrintableText;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar sso}. */
+@Command(name = "sso", description = "Let people sign in through an OpenID Connect provider.")
+public final class SsoCommand {
+    private static final String PATH = "/v1/sso/settings";
+    private static final Pattern GRANT = Pattern.compile("(.+)=(admin|operator|viewer)(?::(.+))?");
+
+    @Command(
+            name = "set",
+            description = {
+                "Set the provider, and the roles of its groups. Replaces all settings.",
+                "Register a public client with the code flow, the device flow, and each console's URL as a redirect URI."
+            })
+    void set(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "ISSUER", description = "The provider's URL.") String issuer,
+            @Option(
+                            names = "--client-id",
+                            paramLabel = "ID",
+                            required = true,
+                            description = "As registered with the provider.")
+                    String clientId,
+            @Option(
+                            names = "--group",
+                            paramLabel = "GROUP=ROLE[:PROJECT]",
+                            required = true,
+                            description =
+                                    "Gives a group a role, in the whole cluster or in a project; may be repeated.")
+                    List<String> groups,
+            @Option(
+                            names = "--groups-claim",
+                            paramLabel = "NAME",
+                            description =
+                                    "The claim of the ID token that lists groups; default: groups.")
+                    @Nullable String claim,
+            @Option(
+                            names = "--session",
+                            paramLabel = "TIME",
+                            description = "How long a sign-in lasts; default: 12h.")
+                    @Nullable String session,
+            @Option(
+                            names = "--ca-file",
+                            paramLabel = "FILE",
+                            description =
+                                    "The provider's CA, in PEM format; default: the CAs that the nodes trust.")
+                    @Nullable Path caFile) {
+        var request =
+                new Schemas.SsoSettings(
+                        issuer,
+                        clientId,
+                        caFile == null ? null : TextFile.read(caFile),
+                        claim,
+                        connection.optionalSeconds(session),
+                        groups.stream().map(group -> grant(connection, group)).toList());
+        print(connection, connection.client().change("PUT", PATH, request));
+    }
+
+    private static Schemas.SsoGrant grant(Connection connection, String text) {
+        Matcher grant = GRANT.matcher(text);
+        if (!grant.matches()) {
+            throw connection.usage(
+                    "'"
+                            + text
+                            + "' gives no role; write for example storage=admin, or web-team=operator:web");
+        }
+        return new Schemas.SsoGrant(grant.group(1), grant.group(2), grant.group(3));
+    }
+
+    @Command(name = "show", description = "Show the provider, and the roles of its groups.")
+    void show(@Mixin Connection connection) {
+        print(connection, connection.client().get(PATH));
+    }
+
+    @Command(
+            name = "off",
+            description =
+                    "Turn single sign-on off. Sessions last until they expire, or 'ashlar token revoke' ends them.")
+    void off(@Mixin Connection connection) {
+        connection.print(
+                connection.client().change("DELETE", PATH, null), () -> "single sign-on is off\n");
+    }
+
+    private static void print(Connection connection, JsonNode json) {
+        Schemas.SsoSettings settings = ClusterClient.convert(json, Schemas.SsoSettings.class);
+        Table table = new Table("GROUP", "ROLE", "PROJECT");
+        for (Schemas.SsoGrant grant : Objects.requireNonNull(settings.grants())) {
+            table.row(
+                    PrintableText.escape(String.valueOf(grant.group())),
+                    String.valueOf(grant.role()),
+                    Objects.requireNonNullElse(grant.project(), "-"));
+        }
+        connection.print(
+                json,
+                () ->
+                        PrintableText.escape(
+                                        "provider "
+                                                + settings.issuer()
+                                                + ", client "
+                                                + settings.clientId())
+                                + "\n\n"
+                                + table.render());
+    }
+}

@@ -1,0 +1,66 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.metadata.backups.BackupRepository;
+import io.ashlar.metadata.backups.BackupRun;
+import io.ashlar.metadata.locks.LockBook;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Announces what is about to weaken or end locks. */
+final class LockChecks {
+    /** A stolen token could otherwise hide them. */
+    static final Set<String> UNMUTABLE =
+            Set.of(HealthCode.CHANGE_DELAYED.name(), HealthCode.LOCK_RELEASE_REQUESTED.name());
+
+    private LockChecks() {}
+
+    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+        LockBook book = survey.state().locks();
+        for (LockBook.PendingChange change : book.pending()) {
+            raise.accept(
+                    HealthCode.CHANGE_DELAYED.about(
+                            "change/" + change.id(),
+                            change.description() + " takes effect at " + change.due().date(),
+                            "if nobody intended it, revoke the token that 'ashlar audit' names, and run 'ashlar lock cancel "
+                                    + change.id()
+                                    + "'"));
+        }
+        for (LockBook.ReleaseVote vote : book.votes()) {
+            raise.accept(
+                    HealthCode.LOCK_RELEASE_REQUESTED.about(
+                            Subjects.node(vote.node().value()),
+                            "root on node " + vote.node().value() + " has asked to end locks early",
+                            "if nobody intended it, that server is compromised: disconnect it"));
+        }
+        survey.state()
+                .backups()
+                .repositories()
+                .values()
+                .forEach(repository -> checkObjectLocks(survey, repository, raise));
+    }
+
+    /** Only a backup extends them. */
+    private static void checkObjectLocks(
+            ClusterSurvey survey, BackupRepository repository, Consumer<Condition> raise) {
+        long lockMillis = repository.options().objectLockSeconds() * 1000;
+        OptionalLong newest =
+                survey.state().backups().policies().values().stream()
+                        .filter(policy -> policy.settings().repository().equals(repository.name()))
+                        .flatMap(policy -> policy.status().last().stream())
+                        .mapToLong(BackupRun::millis)
+                        .max();
+        if (lockMillis > 0
+                && newest.isPresent()
+                && survey.nowMillis() - newest.getAsLong() > lockMillis) {
+            raise.accept(
+                    HealthCode.BACKUP_LOCKS_EXPIRED.about(
+                            "repository/" + repository.name(),
+                            "the newest backup in repository "
+                                    + repository.name()
+                                    + " is older than its object locks last",
+                            "back up more often, or give the repository a longer --object-lock"));
+        }
+    }
+}

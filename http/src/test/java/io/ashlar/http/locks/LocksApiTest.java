@@ -1,0 +1,169 @@
+package io.ashlar.http.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.http.routes.ProjectFixture;
+import io.ashlar.metadata.locks.LockCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What an administrator's token cannot do to locked data. */
+class LocksApiTest extends ProjectFixture {
+    private static final String SNAPSHOT = "/v1/volumes/db/snapshots/kept";
+    private static final String SCHEDULE = "{'volumes':['db'],'everySeconds':3600,'keep':%d}";
+
+    private String admin;
+
+    @BeforeEach
+    void lockASnapshot() throws Exception {
+        admin = token("thief", "admin", null);
+        volume(admin, "db");
+        snapshot(admin, "db", "kept");
+        ok(admin, "PUT", SNAPSHOT + "/lock", "{'seconds':600}");
+    }
+
+    private void refused(String code, String method, String path, String body) throws Exception {
+        assertRefused(call(admin, method, path, body), 409, "\"" + code + "\"");
+    }
+
+    private void passMinutes(int minutes) {
+        for (int i = 0; i < minutes; i++) {
+            fixture.metadata.apply(
+                    new LockCommand.AdvanceLockClock(
+                            fixture.metadata.state().locks().clockMillis(), 60_000));
+        }
+    }
+
+    @Test
+    void noSideDoorIsOpenUntilTheLockEnds() throws Exception {
+        for (String path :
+                List.of(
+                        SNAPSHOT,
+                        SNAPSHOT + "?defer=true",
+                        "/v1/volumes/db",
+                        "/v1/volumes/db?now=true",
+                        "/v1/volumes/db?defer=true")) {
+            assertThat(call(admin, "DELETE", path, "").statusCode()).as(path).isEqualTo(409);
+        }
+        refused("locked", "DELETE", SNAPSHOT, "");
+        refused("locked", "PATCH", SNAPSHOT, "{'name':'other'}");
+        refused("locked", "PUT", SNAPSHOT + "/lock", "{'seconds':1}");
+        refused("locked", "PUT", "/v1/pools/default/settings", "{'replicas':2,'force':true}");
+        refused("locked", "POST", "/v1/join-tokens", "{}");
+        assertRefused(
+                call(admin, "PUT", SNAPSHOT + "/lock", "{'until':'2999-01-01T00:00:00Z'}"),
+                400,
+                "90 days");
+
+        passMinutes(10);
+        refused("locked", "DELETE", SNAPSHOT, "");
+        passMinutes(1);
+        ok(admin, "DELETE", SNAPSHOT, "");
+    }
+
+    @Test
+    void aClockThatJumpsEndsNoLock() throws Exception {
+        fixture.metadata.apply(
+                new LockCommand.AdvanceLockClock(0, Duration.ofDays(3650).toMillis()));
+        refused("locked", "DELETE", SNAPSHOT, "");
+    }
+
+    @Test
+    void onlyRootOnAMajorityReleases() throws Exception {
+        assertRefused(
+                call(admin, "POST", "/v1/locks/release", "{'all':true}"), 403, "no API token");
+        for (int i = 0; i < 2; i++) {
+            assertThat(
+                            ok(ROOT, "POST", "/v1/locks/release", "{'volume':'db'}")
+                                    .path("missingVotes")
+                                    .asInt())
+                    .isOne();
+        }
+        refused("locked", "DELETE", SNAPSHOT, "");
+        fixture.metadata.apply(
+                new LockCommand.VoteRelease(new NodeId(2), Optional.of(new VolumeId(1)), 0));
+        ok(admin, "DELETE", SNAPSHOT, "");
+    }
+
+    @Test
+    void aWeakerScheduleWaitsAndCannotBeHidden() throws Exception {
+        ok(admin, "PUT", "/v1/schedules/hourly", SCHEDULE.formatted(24));
+        ok(admin, "PATCH", "/v1/locks", "{'delaySeconds':120}");
+        ok(admin, "PUT", "/v1/schedules/hourly", SCHEDULE.formatted(48));
+        ok(admin, "PUT", "/v1/schedules/hourly?dryRun=true", SCHEDULE.formatted(1));
+        assertThat(ok(admin, "GET", "/v1/locks", "").path("changes")).isEmpty();
+        for (int i = 0; i < 3; i++) {
+            assertRefused(
+                    call(
+                            admin,
+                            "PUT",
+                            "/v1/schedules/hourly",
+                            SCHEDULE.formatted(1),
+                            "Idempotency-Key",
+                            "k"),
+                    409,
+                    "\"delayed\"");
+        }
+        assertThat(ok(admin, "GET", "/v1/locks", "").path("changes")).hasSize(1);
+        assertThat(ok(admin, "GET", "/v1/audit", "").toString())
+                .contains("delayed by the cluster lock");
+        call(admin, "PUT", "/v1/health/mutes/CHANGE_DELAYED", "{'seconds':3600}");
+        assertThat(ok(admin, "GET", "/v1/status", "").path("warnings").toString())
+                .contains("schedule hourly takes effect");
+
+        passMinutes(2);
+        assertThat(keep(admin)).isEqualTo(48);
+        passMinutes(1);
+        assertThat(keep(admin)).isOne();
+    }
+
+    private int keep(String token) throws Exception {
+        return ok(token, "GET", "/v1/schedules", "").at("/0/keep").asInt();
+    }
+
+    @Test
+    void aProjectsChangeWaitsToo() throws Exception {
+        String tenant = project("web", "{}");
+        volume(tenant, "db");
+        ok(tenant, "PUT", "/v1/schedules/hourly", SCHEDULE.formatted(24));
+        ok(admin, "PATCH", "/v1/locks", "{'delaySeconds':60}");
+        assertRefused(
+                call(tenant, "PUT", "/v1/schedules/hourly", SCHEDULE.formatted(2)),
+                409,
+                "\"delayed\"");
+        passMinutes(2);
+        assertThat(keep(tenant)).isEqualTo(2);
+    }
+
+    @Test
+    void aCancelledChangeNeverApplies() throws Exception {
+        ok(admin, "PATCH", "/v1/locks", "{'delaySeconds':60}");
+        refused("delayed", "PATCH", "/v1/locks", "{'delaySeconds':0}");
+        ok(
+                admin,
+                "DELETE",
+                "/v1/locks/changes/"
+                        + ok(admin, "GET", "/v1/locks", "").at("/changes/0/id").asLong(),
+                "");
+        passMinutes(3);
+        assertThat(ok(admin, "GET", "/v1/locks", "").path("delaySeconds").asInt()).isEqualTo(60);
+    }
+
+    @Test
+    void aDeletedVolumeStaysInTheTrash() throws Exception {
+        ok(admin, "PATCH", "/v1/locks", "{'delaySeconds':60,'trashSecondsMin':120}");
+        volume(admin, "logs");
+        refused("locked", "DELETE", "/v1/volumes/logs?now=true", "");
+        refused("locked", "PATCH", "/v1/settings", "{'trashSeconds':0}");
+        ok(admin, "DELETE", "/v1/volumes/logs?defer=true", "");
+        passMinutes(2);
+        refused("locked", "DELETE", "/v1/trash/logs", "");
+        passMinutes(1);
+        ok(admin, "DELETE", "/v1/trash/logs", "");
+    }
+}

@@ -1,0 +1,63 @@
+package io.ashlar.metadata.access;
+
+import io.ashlar.metadata.model.Names;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The OpenID Connect provider with which people sign in.
+ *
+ * @param caCertificates in PEM format; empty for the CAs that the nodes trust
+ * @param groupsClaim the claim of an ID token that lists a person's groups
+ * @param sessionSeconds the lifetime of the token that a sign-in gives
+ */
+public record SsoSettings(
+        String issuer,
+        String clientId,
+        String caCertificates,
+        String groupsClaim,
+        long sessionSeconds,
+        List<Grant> grants) {
+    private static final int TEXT_MAX = 512;
+    private static final int CERTIFICATES_MAX = 16 << 10;
+    private static final int GRANTS_MAX = 256;
+
+    /**
+     * @param project empty for the whole cluster
+     */
+    public record Grant(String group, Role role, String project) {}
+
+    public SsoSettings {
+        grants = List.copyOf(grants);
+    }
+
+    /** The problem and its remedy; null if the settings are valid. */
+    public @Nullable String problem() {
+        if (Stream.concat(
+                                Stream.of(issuer, clientId, groupsClaim),
+                                grants.stream().map(Grant::group))
+                        .anyMatch(text -> text.isEmpty() || text.length() > TEXT_MAX)
+                || caCertificates.length() > CERTIFICATES_MAX) {
+            return "the issuer, the client id, a claim or a group is empty or too long; give 1 to "
+                    + TEXT_MAX
+                    + " characters, and only the provider's own CA";
+        }
+        if (sessionSeconds < 60 || sessionSeconds > Duration.ofDays(30).toSeconds()) {
+            return "the session's lifetime is invalid; give a minute to 30 days";
+        }
+        if (grants.isEmpty() || grants.size() > GRANTS_MAX) {
+            return "nobody, or too many groups, could sign in; give 1 to "
+                    + GRANTS_MAX
+                    + " groups a role";
+        }
+        return grants.stream()
+                        .anyMatch(grant ->
+                                !grant.project().isEmpty()
+                                        && (grant.role() == Role.ADMIN
+                                                || !Names.isName(grant.project())))
+                ? "a group has an invalid role in a project; give a project's name, and the role operator or viewer"
+                : null;
+    }
+}

@@ -1,0 +1,332 @@
+package io.ashlar.metadata.locks.rules;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.locks.Deadline;
+import io.ashlar.metadata.locks.LockBook;
+import io.ashlar.metadata.locks.LockBook.PendingChange;
+import io.ashlar.metadata.locks.LockBook.ReleaseVote;
+import io.ashlar.metadata.locks.LockCommand;
+import io.ashlar.metadata.locks.LockSettings;
+import io.ashlar.metadata.mirrors.Mirror;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Step;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.PoolMoves;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.rules.LayerChecks;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** What each {@link LockCommand} does. */
+public final class LockRules {
+    private static final int PENDING_MAX = 256;
+
+    /** Each project may queue this many, so that none blocks the others. */
+    private static final int PENDING_PER_PROJECT_MAX = 8;
+
+    private static final long VOTE_MILLIS = 3_600_000;
+
+    private LockRules() {}
+
+    public static Result apply(Step step, LockCommand command) {
+        return switch (command) {
+            case LockCommand.LockSnapshot c -> lock(step, c);
+            case LockCommand.TakeLocked c -> takeLocked(step, c);
+            case LockCommand.SetLock c -> set(step, c.settings());
+            case LockCommand.DelayChange c -> delay(step, c);
+            case LockCommand.CancelChange c -> cancel(step, c.id());
+            case LockCommand.VoteRelease c -> vote(step, c);
+            case LockCommand.AdvanceLockClock c -> advance(step, c);
+        };
+    }
+
+    private static Result lock(Step step, LockCommand.LockSnapshot command) {
+        ControlState state = step.state();
+        VolumeRecord volume = state.volumes().get(command.volume());
+        if (volume == null) {
+            return Refusals.noVolume(step, command.volume());
+        }
+        SnapshotRecord snapshot = volume.layers().snapshots().get(command.layer());
+        if (snapshot == null) {
+            return LayerChecks.noSnapshot(step, volume);
+        }
+        String subject = "snapshot " + snapshot.name() + " of volume " + volume.name();
+        String obstacle = obstacle(state, volume, snapshot);
+        if (obstacle != null) {
+            return step.rejected(Reason.INVALID, subject + obstacle);
+        }
+        LockBook book = state.locks();
+        long millis = command.untilMillis() - command.millis();
+        if (command.millis() < 0
+                || command.untilMillis() <= command.millis()
+                || millis / 1000 > book.settings().lockSecondsMax()) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "a lock ends in the future, and within "
+                            + maximum(book)
+                            + "; choose another date, or ask an administrator to raise 'ashlar lock set --max'");
+        }
+        Deadline former = book.of(volume.id()).get(snapshot.layer());
+        if (former != null && command.untilMillis() < former.wallMillis()) {
+            return step.rejected(
+                    Reason.LOCKED,
+                    subject
+                            + " is locked until "
+                            + former.date()
+                            + "; a lock can only be extended");
+        }
+        Deadline wanted = book.after(command.millis(), millis);
+        Deadline deadline =
+                former == null
+                        ? wanted
+                        : new Deadline(
+                                wanted.wallMillis(),
+                                Math.max(wanted.clockMillis(), former.clockMillis()));
+        return step.applied(
+                state.withLocks(
+                        book.with(
+                                volume.id(),
+                                SortedMaps.with(
+                                        book.of(volume.id()), snapshot.layer(), deadline))));
+    }
+
+    private static String maximum(LockBook book) {
+        Duration max = Duration.ofSeconds(book.settings().lockSecondsMax());
+        return max.toDays() > 0 ? max.toDays() + " days" : max.toSeconds() + " s";
+    }
+
+    private static @Nullable String obstacle(
+            ControlState state, VolumeRecord volume, SnapshotRecord snapshot) {
+        if (volume.isTrashed()) {
+            return " is deleted with its volume; restore that, or lock a snapshot of a clone";
+        }
+        if (state.backups().bases().containsKey(volume.id())) {
+            return " depends on data outside the cluster; wait until the volume is filled";
+        }
+        Mirror mirror = state.mirrors().byVolume().get(volume.id());
+        boolean isOfMirror =
+                mirror != null
+                        && !mirror.extras().isShared(volume.id(), snapshot.layer())
+                        && mirror.points().stream()
+                                .anyMatch(point ->
+                                        Objects.equals(
+                                                point.layers().get(volume.id()), snapshot.layer()));
+        return isOfMirror
+                        || snapshot.labels().containsKey(BackupPolicy.SNAPSHOT_LABEL)
+                        || PoolMoves.needs(state, volume.id(), snapshot.layer())
+                ? " is in use by a mirror, a backup or a move; take a snapshot of your own, or wait"
+                : null;
+    }
+
+    private static Result takeLocked(Step step, LockCommand.TakeLocked command) {
+        Result taken = step.nested(command.snapshots());
+        LockBook book = taken.state().locks();
+        long seconds = Math.min(command.seconds(), book.settings().lockSecondsMax());
+        if (!(taken.outcome() instanceof Outcome.Applied) || seconds <= 0) {
+            return taken;
+        }
+        Deadline deadline = book.after(command.snapshots().millis(), seconds * 1000);
+        for (SnapshotCommand.TakeSnapshots.Part part : command.snapshots().volumes()) {
+            VolumeRecord volume = step.state().volume(part.volume());
+            if (!volume.isTrashed()) {
+                book =
+                        book.with(
+                                volume.id(),
+                                SortedMaps.with(book.of(volume.id()), volume.layer(), deadline));
+            }
+        }
+        return step.applied(taken.state().withLocks(book));
+    }
+
+    private static Result set(Step step, LockSettings wanted) {
+        String problem = wanted.problem();
+        if (problem != null) {
+            return step.rejected(Reason.INVALID, problem);
+        }
+        ControlState state = step.state();
+        LockBook book = state.locks().with(wanted);
+        if (wanted.trashSecondsMin() == 0) {
+            book = book.withTrash(Collections.emptySortedMap());
+        } else if (state.locks().settings().trashSecondsMin() == 0) {
+            book = LockConstraints.withTrashLocks(book, state, state.volumes().keySet());
+        }
+        Duration least = Duration.ofSeconds(wanted.trashSecondsMin());
+        return step.applied(
+                state.withLocks(book)
+                        .withSettings(
+                                state.settings().trash().compareTo(least) < 0
+                                        ? state.settings().withTrash(least)
+                                        : state.settings()));
+    }
+
+    private static Result delay(Step step, LockCommand.DelayChange command) {
+        if (!(step.apply(command.change()).outcome()
+                        instanceof Outcome.Rejected(_, var reason, String description))
+                || reason != Reason.DELAYED) {
+            return step.rejected(
+                    Reason.STALE, "the cluster has changed meanwhile; repeat the request");
+        }
+        LockBook book = step.state().locks();
+        List<PendingChange> pending = new ArrayList<>(book.pending());
+        for (PendingChange other : pending) {
+            if (other.change().equals(command.change())) {
+                return step.applied(step.state(), other.id());
+            }
+        }
+        String project = projectOf(command.change());
+        // Another change of the same thing takes the place of the first, and waits the whole delay.
+        pending.removeIf(other ->
+                other.description().equals(description)
+                        && projectOf(other.change()).equals(project));
+        long ofProjects =
+                pending.stream().filter(other -> !projectOf(other.change()).isEmpty()).count();
+        boolean isFull =
+                project.isEmpty()
+                        ? pending.size() >= PENDING_MAX
+                        : ofProjects >= PENDING_MAX / 2
+                                || pending.stream()
+                                                .filter(other ->
+                                                        projectOf(other.change()).equals(project))
+                                                .count()
+                                        >= PENDING_PER_PROJECT_MAX;
+        if (isFull) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "too many changes wait for the cluster lock's delay; wait, or cancel some with 'ashlar lock cancel'");
+        }
+        // Commands of one log entry share its index.
+        long id = Math.max(step.index(), pending.isEmpty() ? 0 : pending.getLast().id() + 1);
+        pending.add(
+                new PendingChange(
+                        id,
+                        command.change(),
+                        description,
+                        book.after(command.millis(), book.settings().delaySeconds() * 1000)));
+        return step.applied(step.state().withLocks(book.withPending(pending)), id);
+    }
+
+    /** Empty unless a project's token has asked for the change. */
+    public static String projectOf(Command change) {
+        return change instanceof ProjectCommand.InProject(String project, _) ? project : "";
+    }
+
+    private static Result cancel(Step step, long id) {
+        LockBook book = step.state().locks();
+        List<PendingChange> left =
+                book.pending().stream().filter(change -> change.id() != id).toList();
+        return left.size() == book.pending().size()
+                ? step.rejected(
+                        Reason.NOT_FOUND,
+                        "no change " + id + " is pending; 'ashlar lock show' lists them")
+                : step.applied(step.state().withLocks(book.withPending(left)));
+    }
+
+    private static Result vote(Step step, LockCommand.VoteRelease command) {
+        ControlState state = step.state();
+        List<NodeId> servers = state.servers().stream().map(NodeRecord::id).toList();
+        if (!servers.contains(command.node())) {
+            return step.rejected(
+                    Reason.INVALID,
+                    command.node() + " is no server of this cluster; run this on one");
+        }
+        LockBook book = state.locks();
+        List<ReleaseVote> votes = new ArrayList<>(book.votes());
+        votes.removeIf(
+                vote -> vote.node().equals(command.node()) || !servers.contains(vote.node()));
+        votes.add(
+                new ReleaseVote(
+                        command.node(),
+                        command.volume(),
+                        book.after(command.millis(), VOTE_MILLIS)));
+        long missing =
+                servers.size() / 2
+                        + 1
+                        - votes.stream()
+                                .filter(vote -> vote.volume().equals(command.volume()))
+                                .count();
+        if (missing > 0) {
+            return step.applied(state.withLocks(book.withVotes(votes)), missing);
+        }
+        LockBook released =
+                command.volume()
+                        .map(volume ->
+                                book.with(volume, Collections.emptySortedMap())
+                                        .withTrash(SortedMaps.without(book.trash(), volume))
+                                        .withVotes(List.of()))
+                        .orElse(
+                                LockBook.EMPTY
+                                        .withClock(book.clockMillis())
+                                        .with(book.settings().withoutClusterLock()));
+        return step.applied(state.withLocks(released));
+    }
+
+    private static Result advance(Step step, LockCommand.AdvanceLockClock command) {
+        LockBook former = step.state().locks();
+        if (command.expectedMillis() != former.clockMillis()) {
+            return step.rejected(
+                    Reason.STALE, "the clock of the locks has advanced meanwhile; measure again");
+        }
+        LockBook book =
+                former.withClock(
+                        former.clockMillis()
+                                + Math.clamp(command.elapsedMillis(), 0, LockBook.STEP_MILLIS_MAX));
+        LockBook left =
+                book.withTrash(remaining(book, book.trash()))
+                        .withPending(
+                                book.pending().stream()
+                                        .filter(change -> !book.hasPassed(change.due()))
+                                        .toList())
+                        .withVotes(
+                                book.votes().stream()
+                                        .filter(vote -> !book.hasPassed(vote.end()))
+                                        .toList());
+        for (var volume : book.snapshots().entrySet()) {
+            if (volume.getValue().values().stream().anyMatch(book::hasPassed)) {
+                left = left.with(volume.getKey(), remaining(book, volume.getValue()));
+            }
+        }
+        ControlState state = step.state().withLocks(left);
+        for (PendingChange change : book.pending()) {
+            if (book.hasPassed(change.due())) {
+                state = withChange(step.on(state), change.change());
+            }
+        }
+        return step.applied(state);
+    }
+
+    private static <K> SortedMap<K, Deadline> remaining(
+            LockBook book, SortedMap<K, Deadline> deadlines) {
+        TreeMap<K, Deadline> left = new TreeMap<>(deadlines);
+        left.values().removeIf(book::hasPassed);
+        return Collections.unmodifiableSortedMap(left);
+    }
+
+    /** Applies a change without the delay. One that no longer fits the state has no effect. */
+    private static ControlState withChange(Step step, Command change) {
+        LockBook book = step.state().locks();
+        LockSettings settings = book.settings();
+
+        Result result =
+                step.on(step.state().withLocks(book.with(settings.withoutDelay()))).apply(change);
+        ControlState after = result.state();
+        return change instanceof LockCommand.SetLock && result.outcome() instanceof Outcome.Applied
+                ? after
+                : after.withLocks(after.locks().with(settings));
+    }
+}

@@ -1,0 +1,108 @@
+package io.ashlar.metadata.locks.rules;
+
+import io.ashlar.common.ErasureCode;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.PoolLayout;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.PoolMoves;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the redundancy of locked snapshots: that of their pools, and the nodes that those need. */
+public final class LockedPools {
+    private LockedPools() {}
+
+    /** The pools that have locked snapshots, or are getting some by a move. */
+    public static SortedSet<Integer> of(ControlState state) {
+        SortedSet<Integer> pools = new TreeSet<>();
+        state.locks().snapshots().keySet().forEach(volume -> pools.addAll(poolsOf(state, volume)));
+        return pools;
+    }
+
+    private static List<Integer> poolsOf(ControlState state, VolumeId id) {
+        VolumeRecord volume = state.volumes().get(id);
+        if (volume == null) {
+            return List.of();
+        }
+        return PoolMoves.of(state, id).orElse(null) instanceof JobRecord job
+                        && job.kind() instanceof JobKind.MovePool move
+                ? List.of(volume.pool(), move.pool())
+                : List.of(volume.pool());
+    }
+
+    /** The problem and its remedy; null if no locked snapshot loses redundancy. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance
+    static @Nullable String problem(Command command, ControlState before, ControlState after) {
+        if (before.jobs().nextId() != after.jobs().nextId()) {
+            for (VolumeId id : before.locks().snapshots().keySet()) {
+                List<Integer> pools = poolsOf(after, id);
+                if (pools.size() > 1
+                        && !pools.equals(poolsOf(before, id))
+                        && isWeaker(
+                                after.pools().get(pools.getLast()),
+                                after.pools().get(pools.getFirst()))) {
+                    return "volume "
+                            + after.volume(id).name()
+                            + " has locked snapshots, and that pool survives fewer failures; choose another, or wait until the locks end";
+                }
+            }
+        }
+        boolean changesNodes = before.nodes() != after.nodes() && !isRegistration(command);
+        if (changesNodes || before.pools() != after.pools()) {
+            for (int id : of(before)) {
+                Pool former = before.pools().get(id);
+                Pool pool = after.pools().get(id);
+                if (former != null
+                        && (isWeaker(pool, former)
+                                || (changesNodes && losesDomains(former, before, after)))) {
+                    return "pool "
+                            + former.name()
+                            + " has locked snapshots, and would survive fewer failures; add nodes first, or wait until the locks end";
+                }
+            }
+        }
+        return null;
+    }
+
+    /** A node reports what has happened to it, which cannot be refused. */
+    private static boolean isRegistration(Command command) {
+        return command instanceof ClusterCommand.RegisterNode
+                || command instanceof ClusterCommand.ReturnNode
+                || command instanceof ClusterCommand.Announce
+                || command instanceof ClusterCommand.DescribeNode;
+    }
+
+    private static boolean isWeaker(@Nullable Pool pool, @Nullable Pool than) {
+        return than != null
+                && (pool == null
+                        || failuresSurvived(pool) < failuresSurvived(than)
+                        || (than.layout().spansSites() && !pool.layout().spansSites()));
+    }
+
+    private static int failuresSurvived(Pool pool) {
+        return Math.min(
+                pool.replicas() - 1,
+                pool.coding().code().map(ErasureCode::parity).orElse(Integer.MAX_VALUE));
+    }
+
+    private static boolean losesDomains(Pool pool, ControlState before, ControlState after) {
+        int needed =
+                Math.max(pool.replicas(), pool.coding().code().map(ErasureCode::width).orElse(0));
+        return domains(after) < Math.min(needed, domains(before));
+    }
+
+    private static int domains(ControlState state) {
+        return PoolLayout.ANY.domainsAmong(
+                state.servers().stream()
+                        .filter(node -> node.adminState() != NodeRecord.AdminState.DRAINING));
+    }
+}

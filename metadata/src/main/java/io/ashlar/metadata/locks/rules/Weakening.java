@@ -1,0 +1,148 @@
+package io.ashlar.metadata.locks.rules;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupRepository;
+import io.ashlar.metadata.backups.BackupSelection;
+import io.ashlar.metadata.locks.LockSettings;
+import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.rules.StateChange;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes the changes that the cluster lock delays. */
+final class Weakening {
+    private Weakening() {}
+
+    /** What a change weakens, as a noun phrase; null if nothing. */
+    static @Nullable String of(StateChange change) {
+        ControlState before = change.before();
+        ControlState after = change.after();
+        LockSettings former = before.locks().settings();
+        LockSettings now = after.locks().settings();
+        // A lower maximum shortens the schedules' locks, and a higher one lets space be locked for
+        // years.
+        if (now.delaySeconds() < former.delaySeconds()
+                || now.trashSecondsMin() < former.trashSecondsMin()
+                || now.lockSecondsMax() != former.lockSecondsMax()) {
+            return "a change of the cluster lock";
+        }
+        return Stream.of(
+                        first(
+                                "schedule",
+                                before.schedules(),
+                                after.schedules(),
+                                (was, is) -> isWeaker(was, is, after)),
+                        first(
+                                "backup policy",
+                                before.backups().policies(),
+                                after.backups().policies(),
+                                (was, is) -> isWeaker(was, is, after)),
+                        first(
+                                "repository",
+                                before.backups().repositories(),
+                                after.backups().repositories(),
+                                Weakening::isWeaker),
+                        deselection(change))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static <V> Optional<String> first(
+            String kind,
+            SortedMap<String, V> before,
+            SortedMap<String, V> after,
+            BiPredicate<V, V> isWeaker) {
+        for (String name : SortedMaps.changedKeys(before, after)) {
+            V former = before.get(name);
+            V now = after.get(name);
+            if (former != null && (now == null || isWeaker.test(former, now))) {
+                return Optional.of(
+                        (now == null ? "the deletion of " : "a change that weakens ")
+                                + kind
+                                + " "
+                                + name);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isWeaker(
+            SnapshotSchedule former, SnapshotSchedule now, ControlState after) {
+        return now.everySeconds() > former.everySeconds()
+                || now.keep() < former.keep()
+                || now.lockSeconds() < former.lockSeconds()
+                || now.keep() * now.everySeconds() < former.keep() * former.everySeconds()
+                || now.atSeconds() != former.atSeconds() // each change could skip a run
+                || dropsVolume(former.volumes(), now.volumes(), after);
+    }
+
+    private static boolean isWeaker(BackupPolicy former, BackupPolicy now, ControlState after) {
+        BackupPolicy.Settings was = former.settings();
+        BackupPolicy.Settings is = now.settings();
+        return !is.repository().equals(was.repository())
+                || (was.everySeconds() != 0
+                        && (is.everySeconds() != was.everySeconds()
+                                || is.atSeconds() != was.atSeconds()))
+                || isLower(is.bytesPerSecond(), was.bytesPerSecond())
+                || keepsLess(is.keep(), was.keep())
+                || (was.selection().hasCriteria()
+                        && !(is.selection().labels().equals(was.selection().labels())
+                                && is.selection().project().equals(was.selection().project())))
+                || dropsVolume(former.volumes(), now.volumes(), after);
+    }
+
+    /** For limits, of which 0 stands for none. */
+    private static boolean isLower(long limit, long than) {
+        return limit != 0 && (than == 0 || limit < than);
+    }
+
+    private static boolean keepsLess(BackupPolicy.Keep keep, BackupPolicy.Keep than) {
+        return keep.last() < than.last()
+                || keep.daily() < than.daily()
+                || keep.weekly() < than.weekly()
+                || keep.monthly() < than.monthly();
+    }
+
+    private static boolean isWeaker(BackupRepository former, BackupRepository now) {
+        return !now.url().equals(former.url())
+                || !now.endpoint().equals(former.endpoint())
+                || now.options().objectLockSeconds() < former.options().objectLockSeconds()
+                || now.options().asOfMillis() != former.options().asOfMillis();
+    }
+
+    /** The deletion of a volume has its own rules. */
+    private static boolean dropsVolume(
+            Set<VolumeId> former, Set<VolumeId> now, ControlState after) {
+        return former.stream()
+                .filter(id -> !now.contains(id))
+                .map(after.volumes()::get)
+                .anyMatch(volume -> volume != null && !volume.isTrashed());
+    }
+
+    /** A volume whose new labels or project take it out of a policy. */
+    private static Optional<String> deselection(StateChange change) {
+        for (VolumeRecord volume : change.presentVolumes()) {
+            VolumeRecord former = change.before().volumes().get(volume.id());
+            for (BackupPolicy policy : change.before().backups().policies().values()) {
+                BackupSelection selection = policy.settings().selection();
+                if (former != null
+                        && !volume.isTrashed()
+                        && selection.hasCriteria()
+                        && selection.selects(former)
+                        && !selection.selects(volume)) {
+                    return Optional.of("a change that ends the backups of volume " + former.name());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,52 @@
+package io.ashlar.metadata.wire;
+
+import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.access.Role;
+import io.ashlar.metadata.access.SsoSettings;
+import io.ashlar.metadata.wire.proto.Proto;
+import java.util.Optional;
+
+/** The settings of single sign-on in {@code control.proto}. */
+final class ProtoSsoCodec {
+    private ProtoSsoCodec() {}
+
+    static Proto.SsoSettings toMessage(Optional<SsoSettings> settings) {
+        Proto.SsoSettings.Builder message = Proto.SsoSettings.newBuilder();
+        settings.ifPresent(sso -> {
+            message.setIssuer(sso.issuer())
+                    .setClientId(sso.clientId())
+                    .setCaCertificates(sso.caCertificates())
+                    .setGroupsClaim(sso.groupsClaim())
+                    .setSessionSeconds(sso.sessionSeconds());
+            sso.grants()
+                    .forEach(grant ->
+                            message.addGrantsBuilder()
+                                    .setGroup(grant.group())
+                                    .setRole(grant.role().label())
+                                    .setProject(grant.project()));
+        });
+        return message.build();
+    }
+
+    static Optional<SsoSettings> read(Proto.SsoSettings message) {
+        return message.equals(Proto.SsoSettings.getDefaultInstance())
+                ? Optional.empty()
+                : Optional.of(
+                        new SsoSettings(
+                                message.getIssuer(),
+                                message.getClientId(),
+                                message.getCaCertificates(),
+                                message.getGroupsClaim(),
+                                message.getSessionSeconds(),
+                                message.getGrantsList().stream()
+                                        .map(grant ->
+                                                new SsoSettings.Grant(
+                                                        grant.getGroup(),
+                                                        Role.named(grant.getRole())
+                                                                .orElseThrow(() ->
+                                                                        new WireFormatException(
+                                                                                "an unknown role")),
+                                                        grant.getProject()))
+                                        .toList()));
+    }
+}
