@@ -66,6 +66,7 @@ final class EveryVerbIT {
                 upgrade(verbs);
                 nodes(cluster, verbs);
                 aDevice(cluster, verbs, disk);
+                locks(verbs);
                 cluster.dev("stop");
                 verbs.note("dev stop");
                 assertThat(verbs.left()).as("verbs that nobody ran; run them here").isEmpty();
@@ -275,6 +276,7 @@ final class EveryVerbIT {
         verbs.run("volume unmap", "data", "--any-host");
         verbs.run("host-group remove", "esx", HOST);
         verbs.run("host-group delete", "esx");
+        verbs.run("host set", HOST, "--site", "");
         verbs.run("host fence", HOST);
         verbs.run("host unfence", HOST);
         projects(verbs);
@@ -463,7 +465,20 @@ final class EveryVerbIT {
         verbs.run("device replace", "2", device.path("id").asString());
         cluster.awaitHealthy();
         String other = cluster.device(2, 1).path("id").asString();
+        verbs.run("device set", "2", other, "--class", "auto");
         verbs.run("device drain", "2", other);
         verbs.run("device uncordon", "2", other);
+    }
+
+    private static void locks(Verbs verbs) throws Exception {
+        verbs.run("volume create", "vault", "--size", "1MiB");
+        verbs.run("snapshot create", "vault", "kept");
+        verbs.run("snapshot lock", "vault@kept", "--for", "1d");
+        verbs.run("lock set", "--delay", "1d");
+        assertThat(verbs.run("lock show").path("lockedSnapshots").asInt()).isOne();
+        verbs.run("lock cancel", "--all");
+        assertThat(verbs.run("lock release", "vault").path("missingVotes").asInt()).isPositive();
+        // SingleSignOnIT runs these, with a provider.
+        List.of("sso set", "sso show", "sso off").forEach(verbs::note);
     }
 }

@@ -199,5 +199,8 @@ final class SingleSignOnIT {
         browser.click("Log out");
         browser.click("Use single sign-on");
         browser.awaitText("[role=alert]", "cannot be used");
+        assertThat(cluster.ashlar("sso", "show").path("grants")).hasSize(3);
+        cluster.ashlar("sso", "off");
+        assertThat(cluster.get("sso").path("isOn").asBoolean()).isFalse();
     }
 }
