@@ -1,7 +1,8 @@
 package io.ashlar.backup.store;
 
 import io.ashlar.common.Scheduler;
-import java.security.SecureRandom;
+import io.ashlar.common.crypt.Nonces;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
@@ -161,9 +162,8 @@ final class ObjectLocks {
         Stream<ObjectVersion> sample =
                 versions.isEmpty()
                         ? Stream.empty()
-                        : new SecureRandom()
-                                .ints(SAMPLES, 0, versions.size())
-                                .mapToObj(versions::get);
+                        : Stream.generate(() -> versions.get(randomIndex(versions.size())))
+                                .limit(SAMPLES);
         if (Stream.concat(markers.stream(), sample).allMatch(version -> isLocked(version, until))) {
             return;
         }
@@ -249,5 +249,9 @@ final class ObjectLocks {
                         throw e;
                     }
                 });
+    }
+
+    private static int randomIndex(int size) {
+        return Math.floorMod(ByteBuffer.wrap(Nonces.system().next(Integer.BYTES)).getInt(), size);
     }
 }
