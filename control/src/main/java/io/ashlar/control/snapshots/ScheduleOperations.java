@@ -73,7 +73,11 @@ public final class ScheduleOperations {
         volumes.forEach(volume -> ids.add(Lookup.volume(state, volume).id()));
         long at = wanted.atSeconds() == null ? 0 : wanted.atSeconds();
         SnapshotSchedule schedule = new SnapshotSchedule(name, ids, every, at, keep, 0);
-        long done = every > 0 ? schedule.due(control.env().millis()) : 0;
+        SnapshotSchedule former = state.schedules().get(name);
+        // Repeating a request must not skip a snapshot that is due.
+        boolean keepsTimes =
+                former != null && former.everySeconds() == every && former.atSeconds() == at;
+        long done = every > 0 && !keepsTimes ? schedule.due(control.env().millis()) : 0;
         control.submit(
                 new SnapshotCommand.SetSchedule(
                         new SnapshotSchedule(
@@ -85,10 +89,7 @@ public final class ScheduleOperations {
                                 done,
                                 Objects.requireNonNullElse(
                                         wanted.lockSeconds(),
-                                        state.schedules().get(name)
-                                                        instanceof SnapshotSchedule former
-                                                ? former.lockSeconds()
-                                                : 0L))));
+                                        former == null ? 0L : former.lockSeconds()))));
         ControlState made = control.newest();
         SnapshotSchedule set = made.schedules().get(name);
         if (set == null) {

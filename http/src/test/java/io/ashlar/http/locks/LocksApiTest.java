@@ -6,9 +6,13 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.http.routes.ProjectFixture;
 import io.ashlar.metadata.locks.LockCommand;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -120,6 +124,19 @@ class LocksApiTest extends ProjectFixture {
         assertThat(keep(admin)).isEqualTo(48);
         passMinutes(1);
         assertThat(keep(admin)).isOne();
+    }
+
+    @Test
+    void repeatingASchedulesRequestSkipsNoSnapshot() throws Exception {
+        fixture.metadata.apply(
+                new SnapshotCommand.SetSchedule(
+                        new SnapshotSchedule(
+                                "hourly", new TreeSet<>(Set.of(new VolumeId(1))), 3600, 0, 24, 0)));
+        assertThat(
+                        ok(admin, "PUT", "/v1/schedules/hourly", SCHEDULE.formatted(24))
+                                .path("done")
+                                .asString())
+                .startsWith("1970");
     }
 
     private int keep(String token) throws Exception {

@@ -60,24 +60,11 @@ final class StolenTokenIT {
                             Files.readString(files.resolve("dev/node1/metadata/local.token"))
                                     .strip());
             String volume = "id:" + root.get("/volumes/db").path("identity").asString();
+            shell("ashlar snapshot schedule set minutely db --every 1min --keep 1 --lock 1h");
             Waiting.until(
                     "the schedule has locked a snapshot",
                     TIMEOUT,
-                    () -> {
-                        root.send(
-                                "PUT",
-                                "/schedules/minutely",
-                                Map.of(
-                                        "volumes",
-                                        List.of("db"),
-                                        "everySeconds",
-                                        60,
-                                        "keep",
-                                        1,
-                                        "lockSeconds",
-                                        3600));
-                        return root.get("/locks").path("lockedSnapshots").asInt() > 1;
-                    });
+                    () -> root.get("/locks").path("lockedSnapshots").asInt() > 1);
 
             attack(
                     cluster.api(
