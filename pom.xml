@@ -75,6 +75,8 @@
     <slf4j.version>2.0.18</slf4j.version>
     <swagger-parser.version>2.1.48</swagger-parser.version>
     <uplot.version>1.6.30</uplot.version>
+    <angus.version>2.0.5</angus.version>
+    <subetha.version>7.2.2</subetha.version>
     <nimbus.version>11.39</nimbus.version>
     <zstd.version>1.5.7-28</zstd.version>
 
@@ -145,6 +147,8 @@
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${awssdk.version}</version></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><version>${awssdk.version}</version></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${awssdk.version}</version></dependency>
+      <dependency><groupId>org.eclipse.angus</groupId><artifactId>angus-mail</artifactId><version>${angus.version}</version></dependency>
+      <dependency><groupId>com.github.davidmoten</groupId><artifactId>subethasmtp</artifactId><version>${subetha.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId><version>${nimbus.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>

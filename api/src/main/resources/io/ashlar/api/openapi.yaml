@@ -111,6 +111,56 @@ paths:
       responses:
         '204': {description: Ended}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/channels:
+    get:
+      operationId: listChannels
+      tags: [cluster]
+      summary: The notification channels, without their secrets.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [notify list]
+      responses:
+        '200': {description: Channels, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Channel'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/channels/{channel}:
+    parameters: [{name: channel, in: path, required: true, description: Name of the channel, schema: {type: string}}]
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: setChannel
+      tags: [cluster]
+      summary: Send changes in health to e-mail addresses or a webhook.
+      description: >-
+        The settings are encrypted with the cluster key. Needs format version 3.
+      x-ashlar-audit: set notification channel {channel}
+      x-ashlar-role: admin
+      x-ashlar-verbs: [notify set]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetChannel'}}}}
+      responses:
+        '200': {description: The channel, content: {application/json: {schema: {$ref: '#/components/schemas/Channel'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: deleteChannel
+      tags: [cluster]
+      summary: Remove a notification channel.
+      x-ashlar-audit: removed notification channel {channel}
+      x-ashlar-role: admin
+      x-ashlar-verbs: [notify remove]
+      responses:
+        '204': {description: Removed}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/channels/{channel}/test:
+    parameters: [{name: channel, in: path, required: true, description: Name of the channel, schema: {type: string}}]
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: testChannel
+      tags: [cluster]
+      summary: Send a test message from this node.
+      x-ashlar-audit: tested notification channel {channel}
+      x-ashlar-role: admin
+      x-ashlar-verbs: [notify test]
+      responses:
+        '200': {description: It was delivered, content: {application/json: {schema: {$ref: '#/components/schemas/Channel'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/support-bundle:
     get:
       operationId: makeSupportBundle
@@ -3307,6 +3357,7 @@ components:
         hosts: {type: integer, description: Hosts whose secrets it encrypts}
         repositories: {type: [integer, 'null'], description: Backup repositories whose secrets it encrypts}
         peers: {type: [integer, 'null'], description: Mirror peers whose tokens it encrypts}
+        channels: {type: [integer, 'null'], description: Notification channels whose settings it encrypts}
     Token:
       type: object
       required: [name, role, created]
@@ -4621,3 +4672,23 @@ components:
         nonce: {type: [string, 'null']}
         redirectUri: {type: [string, 'null']}
         project: {type: [string, 'null'], description: 'The project to work in; by default the whole cluster, or the first project that is granted'}
+    Channel:
+      type: object
+      required: [name, summary]
+      properties:
+        name: {type: string}
+        summary: {type: string, description: Where its messages go}
+        error: {type: [string, 'null'], description: 'Why the last message was not delivered'}
+    SetChannel:
+      type: object
+      x-ashlar-secret: true
+      additionalProperties: false
+      properties:
+        urlSecret: {type: [string, 'null'], description: 'smtp://HOST:PORT with STARTTLS, smtps://HOST:PORT, or the URL of a webhook'}
+        slack: {type: [boolean, 'null'], description: The webhook takes messages in Slack's form}
+        from: {type: [string, 'null']}
+        to: {type: [array, 'null'], items: {type: string}}
+        user: {type: [string, 'null'], description: 'For the SMTP server'}
+        passwordSecret: {type: [string, 'null']}
+        noTls: {type: [boolean, 'null'], description: For an SMTP relay without STARTTLS}
+        caCertificates: {type: [string, 'null'], description: 'In PEM format; the CAs that each node trusts if absent'}

@@ -17,6 +17,7 @@ import io.ashlar.cli.commands.JobCommand;
 import io.ashlar.cli.commands.KeyCommand;
 import io.ashlar.cli.commands.LoginCommand;
 import io.ashlar.cli.commands.NodeCommand;
+import io.ashlar.cli.commands.NotifyCommand;
 import io.ashlar.cli.commands.PoolCommand;
 import io.ashlar.cli.commands.ProjectCommand;
 import io.ashlar.cli.commands.RecoveryCommand;
@@ -97,6 +98,7 @@ public final class Main implements Runnable {
                             Map.entry("upgrade", UpgradeCommand.class),
                             Map.entry("api", ApiCommand.class),
                             Map.entry("health", HealthCommand.class),
+                            Map.entry("notify", NotifyCommand.class),
                             Map.entry("support-bundle", SupportBundleCommand.class),
                             Map.entry("top", TopCommand.class),
                             Map.entry("dev", DevCommand.class)));

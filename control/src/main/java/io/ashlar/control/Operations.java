@@ -53,6 +53,8 @@ import io.ashlar.control.mirrors.PeerClient;
 import io.ashlar.control.mirrors.PeerClients;
 import io.ashlar.control.mirrors.PeerOperations;
 import io.ashlar.control.mirrors.PointReader;
+import io.ashlar.control.notify.ChannelOperations;
+import io.ashlar.control.notify.Notifier;
 import io.ashlar.control.projects.ProjectOperations;
 import io.ashlar.control.snapshots.CloneOperations;
 import io.ashlar.control.snapshots.ImportOperations;
@@ -130,6 +132,8 @@ public final class Operations {
     public final HealthOperations health;
     public final StatisticsOperations statistics;
     public final EventRecorder eventRecorder;
+    public final ChannelOperations channels;
+    public final Notifier notifier;
 
     public Operations(
             ControlAccess control,
@@ -212,5 +216,7 @@ public final class Operations {
         health = new HealthOperations(control, cluster, local);
         statistics = new StatisticsOperations(control, local, peers);
         eventRecorder = new EventRecorder(control, cluster);
+        channels = new ChannelOperations(control, local, keys);
+        notifier = new Notifier(control, cluster, local);
     }
 }

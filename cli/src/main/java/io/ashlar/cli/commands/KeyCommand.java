@@ -83,7 +83,8 @@ public final class KeyCommand {
     }
 
     private static String keys(List<Schemas.Key> keys) {
-        Table table = new Table("KEY", "NODES", "VOLUMES", "HOSTS", "REPOSITORIES", "PEERS");
+        Table table =
+                new Table("KEY", "NODES", "VOLUMES", "HOSTS", "REPOSITORIES", "PEERS", "CHANNELS");
         for (Schemas.Key key : keys) {
             table.row(
                     key.id(),
@@ -91,7 +92,8 @@ public final class KeyCommand {
                     key.volumes(),
                     key.hosts(),
                     Objects.requireNonNullElse(key.repositories(), 0),
-                    Objects.requireNonNullElse(key.peers(), 0));
+                    Objects.requireNonNullElse(key.peers(), 0),
+                    Objects.requireNonNullElse(key.channels(), 0));
         }
         return table.render();
     }

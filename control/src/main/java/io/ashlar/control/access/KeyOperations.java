@@ -23,6 +23,8 @@ import io.ashlar.control.core.ProjectContext;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.health.HealthCommand;
+import io.ashlar.metadata.health.NotificationChannel;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.mirrors.MirrorCommand;
@@ -74,6 +76,10 @@ public final class KeyOperations {
                 .values()
                 .forEach(each -> ids.add(each.secrets().key().toString()));
         state.mirrors().tokenKeys().values().forEach(key -> ids.add(key.toString()));
+        state.administration()
+                .channels()
+                .values()
+                .forEach(channel -> ids.add(channel.settings().key().toString()));
         answers.values().forEach(answer -> ids.addAll(ids(answer)));
         // This node's keys come last, in the order of its file.
         List<String> own = local.keys().keys().ids().stream().map(KeyId::toString).toList();
@@ -107,6 +113,10 @@ public final class KeyOperations {
                 (int)
                         state.mirrors().tokenKeys().values().stream()
                                 .filter(key -> key.toString().equals(id))
+                                .count(),
+                (int)
+                        state.administration().channels().values().stream()
+                                .filter(channel -> channel.settings().key().toString().equals(id))
                                 .count());
     }
 
@@ -252,7 +262,8 @@ public final class KeyOperations {
             hosts += rotateHosts(control.current(), own.keys(), newest);
             int resealed =
                     rotateRepositories(control.current(), own.keys(), newest)
-                            + rotatePeers(control.current(), own.keys(), newest);
+                            + rotatePeers(control.current(), own.keys(), newest)
+                            + rotateChannels(control.current(), own.keys(), newest);
             if (volumes + hosts == before && resealed == 0) {
                 break;
             }
@@ -319,6 +330,30 @@ public final class KeyOperations {
                         new MirrorCommand.SetMirrorPeer(
                                 peer.with(link.with(keys.seal(purpose, token))),
                                 Optional.of(peer)));
+                found++;
+            }
+        }
+        return found;
+    }
+
+    /** Returns how many notification channels had another key. */
+    private int rotateChannels(ControlState state, ClusterKeys keys, KeyId newest) {
+        int found = 0;
+        for (NotificationChannel channel : state.administration().channels().values()) {
+            Sealed old = channel.settings();
+            if (!old.key().equals(newest)) {
+                String purpose = NotificationChannel.purpose(channel.name());
+                byte[] settings =
+                        keys.open(purpose, old)
+                                .orElseThrow(() ->
+                                        unreadable(
+                                                "the settings of channel " + channel.name(),
+                                                Optional.of(old.key())));
+                submit(
+                        new HealthCommand.SetChannel(
+                                channel.name(),
+                                Optional.of(old),
+                                Optional.of(channel.with(keys.seal(purpose, settings)))));
                 found++;
             }
         }

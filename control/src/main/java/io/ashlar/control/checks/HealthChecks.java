@@ -72,6 +72,7 @@ public final class HealthChecks {
         BackupChecks.run(survey, raise);
         MirrorChecks.run(survey, raise);
         JobChecks.run(survey, raise);
+        ChannelChecks.run(survey, raise);
         UpgradeChecks.run(survey, raise);
         RecoveryChecks.run(survey, raise);
         for (var answer : survey.answers().values()) {

@@ -89,6 +89,7 @@ public enum HealthCode {
             WARNING, "These volumes get no backups, and retention removes their old ones."),
     RESTORE_STALLED(CRITICAL, "Reads of blocks that are not copied yet wait, and then fail."),
     SNAPSHOT_LIMIT(WARNING, "New snapshots are refused, and schedules skip them."),
+    NOTIFICATION_FAILED(WARNING, "Nobody learns of problems through this channel."),
     JOB_FAILED(WARNING, "What the job was started for is not done."),
     JOB_WAITING(INFO, "The job makes no progress."),
     TASK_FAILING(WARNING, "The work of this background task is not done until a retry succeeds."),

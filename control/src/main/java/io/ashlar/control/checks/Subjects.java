@@ -10,7 +10,7 @@ public final class Subjects {
 
     private static final Pattern VALID =
             Pattern.compile(
-                    "cluster|(node|link|device|pool|volume|schedule|policy|repository|mirror|job|change)/[!-~]{1,100}");
+                    "cluster|(node|link|device|pool|volume|schedule|policy|repository|mirror|job|change|channel)/[!-~]{1,100}");
 
     private Subjects() {}
 

@@ -4,6 +4,7 @@ import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.Role;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
@@ -63,6 +64,7 @@ final class RequiredRole {
                     ClusterCommand.ReleaseVolumes _,
                     ClusterCommand.FinishRecovery _,
                     AccessCommand.SetSso _,
+                    HealthCommand.SetChannel _,
                     LockCommand.SetLock _,
                     LockCommand.CancelChange _,
                     LockCommand.VoteRelease _ ->

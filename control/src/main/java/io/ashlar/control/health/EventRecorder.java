@@ -96,7 +96,7 @@ public final class EventRecorder {
         return subjects;
     }
 
-    private static ClusterEvent event(Condition condition, long millis) {
+    public static ClusterEvent event(Condition condition, long millis) {
         String message = condition.message();
         return new ClusterEvent(
                 condition.code(),

@@ -22,6 +22,16 @@ final class HealthRoutes {
         routes.delete(
                 "/v1/health/mutes/{code}",
                 (r, p) -> ops.health.unmute(p.get("code"), r.query("subject")));
+        routes.get("/v1/channels", (r, p) -> ops.channels.list());
+        routes.add(
+                "PUT",
+                "/v1/channels/{channel}",
+                (r, p) -> ops.channels.set(p.get("channel"), r.body(Schemas.SetChannel.class)));
+        routes.delete("/v1/channels/{channel}", (r, p) -> ops.channels.delete(p.get("channel")));
+        routes.add(
+                "POST",
+                "/v1/channels/{channel}/test",
+                (r, p) -> ops.channels.test(p.get("channel")));
         routes.get("/v1/events", (r, p) -> ops.health.events());
         routes.raw(
                 "GET",

@@ -329,6 +329,11 @@ class HealthCodesTest extends ApiFixture {
                 lockRepository(60);
                 yield new Problem("repository/nas", () -> lockRepository(3600));
             }
+            case NOTIFICATION_FAILED -> {
+                change("PUT", "/v1/channels/ops", "{'urlSecret': 'http://127.0.0.1:1/'}");
+                metadata.apply(new HealthCommand.NoteDelivery("ops", List.of(), "refused"));
+                yield new Problem("channel/ops", () -> change("DELETE", "/v1/channels/ops", ""));
+            }
             case SCHEDULE_LATE -> delaySchedule();
             case SCHEDULE_SKIPS_VOLUME -> importScheduledVolume();
             case MIRROR_LAGGING ->

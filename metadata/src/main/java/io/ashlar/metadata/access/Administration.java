@@ -2,6 +2,7 @@ package io.ashlar.metadata.access;
 
 import io.ashlar.metadata.health.EventLog;
 import io.ashlar.metadata.health.HealthMute;
+import io.ashlar.metadata.health.NotificationChannel;
 import io.ashlar.metadata.model.Eviction;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.SortedMaps;
@@ -29,7 +30,8 @@ public record Administration(
         List<HealthMute> mutes,
         int voters,
         EventLog eventLog,
-        List<AuditEntry> displacedAudit) {
+        List<AuditEntry> displacedAudit,
+        SortedMap<String, NotificationChannel> channels) {
     /** No number of voters is set: three, or as many as there are. */
     public static final int VOTERS_AUTO = 0;
 
@@ -49,15 +51,24 @@ public record Administration(
             SortedMap<String, DoneRequest> requests,
             List<HealthMute> mutes,
             int voters) {
-        this(audit, requests, mutes, voters, EventLog.EMPTY, List.of());
+        this(
+                audit,
+                requests,
+                mutes,
+                voters,
+                EventLog.EMPTY,
+                List.of(),
+                Collections.emptySortedMap());
     }
 
     public Administration withMutes(List<HealthMute> newMutes) {
-        return new Administration(audit, requests, newMutes, voters, eventLog, displacedAudit);
+        return new Administration(
+                audit, requests, newMutes, voters, eventLog, displacedAudit, channels);
     }
 
     public Administration withVoters(int count) {
-        return new Administration(audit, requests, mutes, count, eventLog, displacedAudit);
+        return new Administration(
+                audit, requests, mutes, count, eventLog, displacedAudit, channels);
     }
 
     /** An even number tolerates no more failures than the odd one below it. */
@@ -66,7 +77,7 @@ public record Administration(
     }
 
     public Administration with(EventLog log) {
-        return new Administration(audit, requests, mutes, voters, log, displacedAudit);
+        return new Administration(audit, requests, mutes, voters, log, displacedAudit, channels);
     }
 
     /** A full log drops its oldest entry. */
@@ -80,7 +91,8 @@ public record Administration(
                 mutes,
                 voters,
                 eventLog,
-                displacedAudit);
+                displacedAudit,
+                channels);
     }
 
     /**
@@ -102,7 +114,7 @@ public record Administration(
     }
 
     public Administration withDisplacedAudit(List<AuditEntry> entries) {
-        return new Administration(audit, requests, mutes, voters, eventLog, entries);
+        return new Administration(audit, requests, mutes, voters, eventLog, entries, channels);
     }
 
     /** All entries of the audit log that are kept, in order. */
@@ -111,7 +123,7 @@ public record Administration(
     }
 
     public Administration withRequests(SortedMap<String, DoneRequest> others) {
-        return new Administration(audit, others, mutes, voters, eventLog, displacedAudit);
+        return new Administration(audit, others, mutes, voters, eventLog, displacedAudit, channels);
     }
 
     public Administration with(String key, DoneRequest request) {
@@ -128,5 +140,9 @@ public record Administration(
             kept = SortedMaps.without(requests, oldestFirst.get(dropped).getKey());
         }
         return withRequests(SortedMaps.with(kept, key, request));
+    }
+
+    public Administration withChannels(SortedMap<String, NotificationChannel> others) {
+        return new Administration(audit, requests, mutes, voters, eventLog, displacedAudit, others);
     }
 }

@@ -1,9 +1,11 @@
 package io.ashlar.metadata.health;
 
+import io.ashlar.common.crypt.Sealed;
 import io.ashlar.metadata.model.Command;
 import java.util.List;
+import java.util.Optional;
 
-/** The commands for health events and mutes. */
+/** The commands for health events, mutes and notifications. */
 public sealed interface HealthCommand extends Command {
     /** Records which health conditions are present at a time; the events of all others end. */
     record NoteConditions(List<ClusterEvent> present, long millis)
@@ -15,4 +17,20 @@ public sealed interface HealthCommand extends Command {
 
     /** Sets a mute, or removes it if it is not active at {@code nowMillis}. */
     record MuteHealth(HealthMute mute, long nowMillis) implements HealthCommand {}
+
+    /**
+     * Creates, changes or deletes a channel. A changed one keeps what it was told.
+     *
+     * @param expected its present settings; empty if it is new
+     */
+    record SetChannel(String name, Optional<Sealed> expected, Optional<NotificationChannel> channel)
+            implements HealthCommand, Version3 {}
+
+    /** Records the result of an attempt to send a message. */
+    record NoteDelivery(String channel, List<ClusterEvent> announced, String error)
+            implements HealthCommand, Version3 {
+        public NoteDelivery {
+            announced = List.copyOf(announced);
+        }
+    }
 }

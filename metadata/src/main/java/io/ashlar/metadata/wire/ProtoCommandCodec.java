@@ -158,6 +158,9 @@ public final class ProtoCommandCodec {
             case LockCommand c -> ProtoLockCodec.write(message, c);
             case SnapshotCommand.SetSchedule c ->
                     message.setSetLockingSchedule(ProtoLockCodec.toMessage(c));
+            case HealthCommand.SetChannel c -> message.setSetChannel(ProtoEventCodec.toMessage(c));
+            case HealthCommand.NoteDelivery c ->
+                    message.setNoteDelivery(ProtoEventCodec.toMessage(c));
             case AccessCommand.SetSso(var settings) ->
                     message.setSetSso(ProtoSsoCodec.toMessage(settings));
             case HostCommand.SetHostSite(var host, var site) ->
@@ -280,6 +283,8 @@ public final class ProtoCommandCodec {
                     VOTE_RELEASE,
                     ADVANCE_LOCK_CLOCK ->
                     ProtoLockCodec.read(message);
+            case SET_CHANNEL -> ProtoEventCodec.read(message.getSetChannel());
+            case NOTE_DELIVERY -> ProtoEventCodec.read(message.getNoteDelivery());
             case SET_SSO -> new AccessCommand.SetSso(ProtoSsoCodec.read(message.getSetSso()));
             case SET_HOST_SITE ->
                     new HostCommand.SetHostSite(

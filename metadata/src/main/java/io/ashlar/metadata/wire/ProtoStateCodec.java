@@ -57,6 +57,7 @@ public final class ProtoStateCodec {
         message.addAllPoolCodings(ProtoCodingCodec.codings(state));
         ProtoLayoutCodec.write(message, state);
         ProtoLockCodec.write(message, state);
+        ProtoEventCodec.write(message, state);
         if (state.access().sso().isPresent()) {
             message.setSso(ProtoSsoCodec.toMessage(state.access().sso()));
         }
@@ -90,7 +91,7 @@ public final class ProtoStateCodec {
         state = ProtoDeviceCodec.withDrainingDevices(state, message.getDrainingDevicesList());
         state = ProtoPortalCodec.withRdmaPortals(state, message.getRdmaPortalsList());
         state = ProtoLayoutCodec.read(message, state);
-        state = ProtoLockCodec.read(message, state);
+        state = ProtoEventCodec.read(message, ProtoLockCodec.read(message, state));
         state = state.withAccess(state.access().withSso(ProtoSsoCodec.read(message.getSso())));
         return ProtoCodingCodec.withCodings(state, message.getPoolCodingsList());
     }

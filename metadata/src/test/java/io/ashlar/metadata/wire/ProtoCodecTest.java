@@ -216,7 +216,14 @@ class ProtoCodecTest {
                     new LockCommand.VoteRelease(new NodeId(2), Optional.empty(), 1000),
                     new LockCommand.AdvanceLockClock(1000, 2000),
                     new AccessCommand.SetSso(Optional.of(SnapshotHistory.SSO)),
-                    new AccessCommand.SetSso(Optional.empty()));
+                    new AccessCommand.SetSso(Optional.empty()),
+                    new HealthCommand.SetChannel(
+                            "ops",
+                            Optional.of(SnapshotHistory.CHANNEL.settings()),
+                            Optional.of(SnapshotHistory.CHANNEL)),
+                    new HealthCommand.SetChannel("ops", Optional.empty(), Optional.empty()),
+                    new HealthCommand.NoteDelivery(
+                            "ops", SnapshotHistory.CHANNEL.announced(), "refused"));
 
     private static final List<Command> SAMPLES =
             Stream.<Command>concat(

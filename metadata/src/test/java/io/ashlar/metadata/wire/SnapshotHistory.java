@@ -44,6 +44,7 @@ import io.ashlar.metadata.health.ClusterEvent;
 import io.ashlar.metadata.health.EventLog;
 import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.health.HealthMute;
+import io.ashlar.metadata.health.NotificationChannel;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingMode;
@@ -94,6 +95,14 @@ final class SnapshotHistory {
     static final SnapshotSchedule LOCKING =
             new SnapshotSchedule(
                     "locking", new TreeSet<>(Set.of(new VolumeId(1))), 3600, 60, 2, 1000, 7200);
+    static final NotificationChannel CHANNEL =
+            new NotificationChannel(
+                    "ops",
+                    "e-mail",
+                    1000,
+                    BackupSamples.REPOSITORY.secrets(),
+                    List.of(new ClusterEvent("NODE_DOWN", "node/2", true, "down", 2000, 0)),
+                    "refused");
     static final SsoSettings SSO =
             new SsoSettings(
                     "https://id.example.com",
@@ -707,7 +716,10 @@ final class SnapshotHistory {
     private static ControlState withLocks(ControlState state) {
         var volume = new VolumeId(1);
         var deadline = new Deadline(5000, 6000);
-        return state.withSchedules(SortedMaps.with(state.schedules(), LOCKING.name(), LOCKING))
+        return state.withAdministration(
+                        state.administration()
+                                .withChannels(new TreeMap<>(Map.of(CHANNEL.name(), CHANNEL))))
+                .withSchedules(SortedMaps.with(state.schedules(), LOCKING.name(), LOCKING))
                 .withAccess(state.access().withSso(Optional.of(SSO)))
                 .withLocks(
                         LockBook.EMPTY

@@ -640,6 +640,7 @@ public final class NodeAssembly implements AutoCloseable {
             throw OperatorException.start(String.valueOf(e.getMessage()), e);
         }
         run(operations.eventRecorder.task());
+        run(operations.notifier.task());
         opened("mirror peers", operations.mirrorServices.peers());
         run(new MirrorWorkers(operations.mirrorServices, local, tasks).task());
         run(new OwnerBalancer(metadata, peers, local.moves(), local::links, clock).task());

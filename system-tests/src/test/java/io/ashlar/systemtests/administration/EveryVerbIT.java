@@ -478,6 +478,8 @@ final class EveryVerbIT {
         assertThat(verbs.run("lock show").path("lockedSnapshots").asInt()).isOne();
         verbs.run("lock cancel", "--all");
         assertThat(verbs.run("lock release", "vault").path("missingVotes").asInt()).isPositive();
+        // NotificationIT runs these, with a mail server.
+        List.of("notify set", "notify test", "notify list", "notify remove").forEach(verbs::note);
         // SingleSignOnIT runs these, with a provider.
         List.of("sso set", "sso show", "sso off").forEach(verbs::note);
     }

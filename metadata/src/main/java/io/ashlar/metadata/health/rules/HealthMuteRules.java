@@ -18,6 +18,8 @@ public final class HealthMuteRules {
     public static Result apply(Step step, HealthCommand command) {
         return switch (command) {
             case HealthCommand.NoteConditions c -> EventRules.note(step, c);
+            case HealthCommand.SetChannel c -> ChannelRules.set(step, c);
+            case HealthCommand.NoteDelivery c -> ChannelRules.note(step, c);
             case HealthCommand.MuteHealth c -> set(step, c);
         };
     }

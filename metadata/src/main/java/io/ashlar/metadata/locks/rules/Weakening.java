@@ -50,6 +50,11 @@ final class Weakening {
                                 before.backups().repositories(),
                                 after.backups().repositories(),
                                 Weakening::isWeaker),
+                        first(
+                                "notification channel",
+                                before.administration().channels(),
+                                after.administration().channels(),
+                                (was, is) -> was.changedMillis() != is.changedMillis()),
                         deselection(change))
                 .flatMap(Optional::stream)
                 .findFirst()

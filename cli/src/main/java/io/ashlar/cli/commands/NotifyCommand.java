@@ -1,0 +1,121 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.ClusterClient;
+import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.common.SecretFile;
+import io.ashlar.cli.common.TextFile;
+import io.ashlar.cli.text.Table;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar notify}. */
+@Command(name = "notify", description = "Send changes in health to e-mail addresses and webhooks.")
+public final class NotifyCommand {
+    private static final String PATH = "/v1/channels";
+
+    @Command(name = "set", description = "Create a channel, or replace its settings.")
+    void set(
+            @Mixin Connection connection,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The channel.") String name,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "URL",
+                            description =
+                                    "smtp://HOST:PORT, smtps://HOST:PORT, a webhook's URL, or - to read it from standard input.")
+                    String url,
+            @Option(
+                            names = "--to",
+                            paramLabel = "ADDRESS",
+                            split = ",",
+                            description = "The recipients of e-mail.")
+                    @Nullable List<String> to,
+            @Option(names = "--from", paramLabel = "ADDRESS", description = "The sender of e-mail.")
+                    @Nullable String from,
+            @Option(
+                            names = "--user",
+                            paramLabel = "NAME",
+                            description = "The login at the SMTP server.")
+                    @Nullable String user,
+            @Option(
+                            names = "--password-file",
+                            paramLabel = "FILE",
+                            description = "Holds its password; - for standard input.")
+                    @Nullable String passwordFile,
+            @Option(names = "--no-tls", description = "For an SMTP relay without STARTTLS.")
+                    boolean noTls,
+            @Option(names = "--slack", description = "The webhook takes messages in Slack's form.")
+                    boolean slack,
+            @Option(
+                            names = "--ca-file",
+                            paramLabel = "FILE",
+                            description =
+                                    "The server's CA, in PEM format; default: the CAs that the nodes trust.")
+                    @Nullable Path caFile) {
+        var request =
+                new Schemas.SetChannel(
+                        url.equals("-") ? SecretFile.text(url) : url,
+                        slack,
+                        from,
+                        to,
+                        user,
+                        passwordFile == null ? null : SecretFile.text(passwordFile),
+                        noTls,
+                        caFile == null ? null : TextFile.read(caFile));
+        connection.print(
+                connection.client().change("PUT", path(name), request),
+                () ->
+                        "channel "
+                                + name
+                                + " is set; try it with 'ashlar notify test "
+                                + name
+                                + "'\n");
+    }
+
+    @Command(name = "test", description = "Send a test message.")
+    void test(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The channel.") String name) {
+        connection.print(
+                connection.client().change("POST", path(name) + "/test", null),
+                () -> "the server has accepted the message\n");
+    }
+
+    @Command(name = "list", description = "List the channels.")
+    void list(@Mixin Connection connection) {
+        JsonNode json = connection.client().get(PATH);
+        connection.print(
+                json,
+                () -> {
+                    Table table = new Table("CHANNEL", "DESTINATION", "LAST ERROR");
+                    for (Schemas.Channel channel :
+                            ClusterClient.convert(json, Schemas.Channel[].class)) {
+                        table.row(
+                                channel.name(),
+                                channel.summary(),
+                                Objects.requireNonNullElse(channel.error(), "-"));
+                    }
+                    return table.render();
+                });
+    }
+
+    @Command(name = "remove", description = "Remove a channel.")
+    void remove(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The channel.") String name) {
+        connection.print(
+                connection.client().change("DELETE", path(name), null),
+                () -> "channel " + name + " removed\n");
+    }
+
+    private static String path(String name) {
+        return PATH + "/" + ClusterClient.segment(name);
+    }
+}

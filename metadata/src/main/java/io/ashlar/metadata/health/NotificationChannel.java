@@ -1,0 +1,41 @@
+package io.ashlar.metadata.health;
+
+import io.ashlar.common.crypt.Sealed;
+import java.util.List;
+
+/**
+ * A destination for messages about health.
+ *
+ * @param summary describes the destination without its secrets
+ * @param changedMillis when its settings were last changed, since 1970; a key rotation leaves it
+ * @param settings encrypted as a whole, because a webhook's URL is a secret too
+ * @param announced the conditions that it was told of and has not seen resolved; those of one
+ *     message have the same beginning
+ * @param error why the last message could not be delivered; empty if it was
+ */
+public record NotificationChannel(
+        String name,
+        String summary,
+        long changedMillis,
+        Sealed settings,
+        List<ClusterEvent> announced,
+        String error) {
+    public static final int COUNT_MAX = 16;
+
+    public NotificationChannel {
+        announced = List.copyOf(announced);
+    }
+
+    /** What the settings are encrypted for. */
+    public static String purpose(String name) {
+        return "notification channel " + name;
+    }
+
+    public NotificationChannel with(Sealed other) {
+        return new NotificationChannel(name, summary, changedMillis, other, announced, error);
+    }
+
+    public NotificationChannel withDelivery(List<ClusterEvent> events, String problem) {
+        return new NotificationChannel(name, summary, changedMillis, settings, events, problem);
+    }
+}
