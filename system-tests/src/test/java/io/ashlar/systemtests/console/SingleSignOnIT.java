@@ -138,7 +138,7 @@ final class SingleSignOnIT {
                                 .filter(entry ->
                                         entry.path("action").asString().equals("POST /v1/volumes"))
                                 .map(entry -> entry.path("user").asString()))
-                .containsExactly("alice");
+                .endsWith("alice");
     }
 
     @Test

@@ -50,7 +50,7 @@ final class StolenTokenIT {
             cluster.start();
             cluster.run("ashlar volume import " + image + " db");
             cluster.run("ashlar snapshot create db last-good");
-            cluster.run("ashlar volume create logs 1MiB");
+            cluster.run("ashlar volume create logs --size 1MiB");
             for (String command : printed("## Locks")) {
                 shell(command);
             }
@@ -90,7 +90,7 @@ final class StolenTokenIT {
             assertThat(shell(release.formatted(1))).contains("1 more");
             assertThat(shell(release.formatted(3))).contains("have ended");
             assertThat(root.get("/locks").path("lockedSnapshots").asInt()).isZero();
-            assertThat(shell("ashlar audit --local")).contains("voted to release locks");
+            assertThat(shell("ashlar audit --local")).contains("POST /v1/locks/release");
         }
     }
 
