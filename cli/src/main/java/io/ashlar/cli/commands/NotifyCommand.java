@@ -2,6 +2,7 @@ package io.ashlar.cli.commands;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
+import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.SecretFile;
 import io.ashlar.cli.common.TextFile;
@@ -109,10 +110,15 @@ public final class NotifyCommand {
     @Command(name = "remove", description = "Remove a channel.")
     void remove(
             @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NAME", description = "The channel.") String name) {
-        connection.print(
-                connection.client().change("DELETE", path(name), null),
-                () -> "channel " + name + " removed\n");
+        confirmation.change(
+                connection,
+                new Confirmation.Action("remove channel " + name, false),
+                "DELETE",
+                path(name),
+                null,
+                _ -> "channel " + name + " removed\n");
     }
 
     private static String path(String name) {
