@@ -54,9 +54,7 @@ final class Backlog {
         List<ClusterEvent> ended =
                 announced.stream().filter(event -> !present.contains(event.key())).toList();
         Set<String> changed =
-                Stream.concat(
-                                raised.stream().map(Backlog::key),
-                                ended.stream().map(ClusterEvent::key))
+                Stream.concat(raised.stream().map(Backlog::key), ended.stream().map(Backlog::endOf))
                         .collect(Collectors.toSet());
         sinceNanos.keySet().retainAll(changed);
         changed.forEach(key -> sinceNanos.putIfAbsent(key, nowNanos));
@@ -71,19 +69,24 @@ final class Backlog {
                 ended.stream()
                         .filter(event ->
                                 !openMessages.contains(event.beganMillis())
-                                        || age.applyAsLong(event.key()) >= HOLD_NANOS_MAX)
+                                        || age.applyAsLong(endOf(event)) >= HOLD_NANOS_MAX)
                         .toList();
         LongSummaryStatistics raisedAges =
                 raised.stream().map(Backlog::key).mapToLong(age).summaryStatistics();
         boolean isRaisedDue =
                 raisedAges.getMin() >= SETTLE_NANOS || raisedAges.getMax() >= GATHER_NANOS_MAX;
         boolean isResolvedDue =
-                resolved.stream().allMatch(event -> age.applyAsLong(event.key()) >= SETTLE_NANOS)
+                resolved.stream().allMatch(event -> age.applyAsLong(endOf(event)) >= SETTLE_NANOS)
                         || resolved.stream()
                                 .anyMatch(event ->
-                                        age.applyAsLong(event.key())
+                                        age.applyAsLong(endOf(event))
                                                 >= HOLD_NANOS_MAX + SETTLE_NANOS);
         return new Notice(
                 cluster, isRaisedDue ? raised : List.of(), isResolvedDue ? resolved : List.of());
+    }
+
+    /** The end of a condition is timed apart from its beginning. */
+    private static String endOf(ClusterEvent event) {
+        return "end of " + event.key();
     }
 }

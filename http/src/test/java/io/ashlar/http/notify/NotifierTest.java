@@ -102,6 +102,19 @@ class NotifierTest {
     }
 
     @Test
+    void aConditionThatReturnsAtOnceIsNotSentAgain() {
+        cluster.down.add(2);
+        while (received.isEmpty()) {
+            pass(1);
+        }
+        cluster.down.clear();
+        pass(1);
+        cluster.down.add(2);
+        pass(10);
+        assertThat(received).hasSize(1);
+    }
+
+    @Test
     void raisedAndResolvedAlternateUnderRandomFaults() {
         var random = new Random(74);
         for (int step = 0; step < 150; step++) {
