@@ -145,8 +145,8 @@ final class ObjectLocks {
     }
 
     /**
-     * Extends every object that is not deleted. The marker comes last, so its date tells whether an
-     * extension was complete.
+     * Extends the retention of all current objects. The marker object is updated last, so its
+     * retention date shows whether the previous pass completed.
      */
     void extend(Runnable onProgress) {
         Instant until = until(0);

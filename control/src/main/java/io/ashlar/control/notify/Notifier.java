@@ -27,9 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the channels of changes in health. The Raft leader sends, and records what it has sent, so
- * its successor repeats at most the last message. Without a leader, one node reports the loss of
- * the quorum by itself.
+ * Sends health notifications. The Raft leader records each delivery in the control state, so a new
+ * leader repeats at most the last message. Without a leader, one server reports the loss of quorum.
  */
 public final class Notifier {
     private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);

@@ -30,7 +30,7 @@ final class GroupClient implements BlockGroups {
     /** The delay before a rejected request is resent, unless the view changes first. */
     private static final long RETRY_NANOS = 50_000_000L;
 
-    /** A read that a secondary has not answered after so many retry delays goes to the primary. */
+    /** Timeout of a read from a secondary, in retry intervals; it is then sent to the primary. */
     private static final int SECONDARY_TICKS_MAX = 6;
 
     private static final class Outstanding {
