@@ -8,6 +8,8 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,14 @@ public final class DiskFile implements PageFile {
     private final Path path;
     private final FileChannel channel;
     private final FileSpace space;
+
+    /**
+     * Excludes buffered writes from direct ones. With 64 KiB pages or large folios, neighbouring
+     * blocks share a page of the page cache. The kernel cannot invalidate such a page if it is
+     * dirtied during a direct write, and would later write its stale blocks back.
+     */
+    private final ReadWriteLock modes = new ReentrantReadWriteLock();
+
     private @Nullable ReadDescriptors readDescriptors;
     private @Nullable DirectWriter directWriter;
 
@@ -77,24 +87,46 @@ public final class DiskFile implements PageFile {
 
     @Override
     public void write(long page, ByteBuffer data) throws IOException {
+        write(page, data, data.remaining() >= DIRECT_BYTES_MIN);
+    }
+
+    private void write(long page, ByteBuffer data, boolean prefersDirect) throws IOException {
         long at = page * PAGE_BYTES;
         FileChannel directChannel = direct;
         if (directChannel != null
-                && data.remaining() >= DIRECT_BYTES_MIN
+                && prefersDirect
                 && data.isDirect()
                 && data.alignmentOffset(data.position(), PAGE_BYTES) == 0) {
-            at += writeLarge(directChannel, at, data);
+            modes.readLock().lock();
+            try {
+                at += writePastCache(directChannel, at, data);
+            } finally {
+                modes.readLock().unlock();
+            }
         }
-        while (data.hasRemaining()) {
-            at += channel.write(data, at);
+        if (data.hasRemaining()) {
+            modes.writeLock().lock();
+            try {
+                while (data.hasRemaining()) {
+                    at += channel.write(data, at);
+                }
+            } finally {
+                modes.writeLock().unlock();
+            }
         }
+    }
+
+    @Override
+    public void writeAlone(long page, ByteBuffer data) throws IOException {
+        write(page, data, true);
     }
 
     /**
      * Writes as many whole pages as possible with direct I/O. The caller writes the rest through
      * the page cache.
      */
-    private int writeLarge(FileChannel directChannel, long at, ByteBuffer data) throws IOException {
+    private int writePastCache(FileChannel directChannel, long at, ByteBuffer data)
+            throws IOException {
         int begun = data.position();
         try {
             while (data.remaining() >= PAGE_BYTES && (data.position() - begun) % PAGE_BYTES == 0) {
@@ -120,7 +152,14 @@ public final class DiskFile implements PageFile {
 
     @Override
     public void writeDirect(List<PageWrite> writes) throws IOException {
-        write(directWriter == null ? writes : directWriter.write(writes));
+        List<PageWrite> incomplete;
+        modes.readLock().lock();
+        try {
+            incomplete = directWriter == null ? writes : directWriter.write(writes);
+        } finally {
+            modes.readLock().unlock();
+        }
+        write(incomplete);
     }
 
     @Override

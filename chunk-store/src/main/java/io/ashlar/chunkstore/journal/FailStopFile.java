@@ -43,6 +43,11 @@ final class FailStopFile implements PageFile {
     }
 
     @Override
+    public void writeAlone(long page, ByteBuffer data) throws IOException {
+        file.writeAlone(page, data);
+    }
+
+    @Override
     public void write(long page, ByteBuffer data) throws IOException {
         file.write(page, data);
     }

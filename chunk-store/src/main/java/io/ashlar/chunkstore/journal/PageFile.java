@@ -15,6 +15,16 @@ public interface PageFile extends AutoCloseable {
     /** Writes the buffer's remaining bytes, which must be whole pages. */
     void write(long page, ByteBuffer data) throws IOException;
 
+    /**
+     * Like {@link #write}, but past the page cache where that is possible, so that the disk does
+     * not rewrite the neighbours in a larger cache page.
+     *
+     * @param data page-aligned
+     */
+    default void writeAlone(long page, ByteBuffer data) throws IOException {
+        write(page, data);
+    }
+
     /** Writes extents that do not overlap, one after the other. */
     default void write(List<PageWrite> writes) throws IOException {
         for (PageWrite write : writes) {

@@ -57,6 +57,11 @@ public final class SplitFile implements PageFile {
     }
 
     @Override
+    public void writeAlone(long page, ByteBuffer data) throws IOException {
+        fileOf(page, data).writeAlone(page, data);
+    }
+
+    @Override
     public void writeDirect(List<PageWrite> writes) throws IOException {
         List<PageWrite> ofJournal = new ArrayList<>(1);
         List<PageWrite> ofPayloads = new ArrayList<>(writes.size());

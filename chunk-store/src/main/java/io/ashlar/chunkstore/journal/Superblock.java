@@ -81,7 +81,10 @@ record Superblock(
     }
 
     private void writeCopy(PageFile file) throws IOException {
-        ByteBuffer page = ByteBuffer.allocateDirect(PageFile.PAGE_BYTES);
+        ByteBuffer page =
+                ByteBuffer.allocateDirect(2 * PageFile.PAGE_BYTES)
+                        .alignedSlice(PageFile.PAGE_BYTES)
+                        .slice(0, PageFile.PAGE_BYTES);
         page.putInt(MAGIC)
                 .putInt(VERSION)
                 .putLong(tag)
@@ -92,7 +95,7 @@ record Superblock(
                 .putLong(run)
                 .putLong(former);
         page.putInt(Crc32c.of(page.slice(0, CRC_AT)));
-        file.write(generation % COUNT, page.clear());
+        file.writeAlone(generation % COUNT, page.clear());
         file.fsync();
     }
 
