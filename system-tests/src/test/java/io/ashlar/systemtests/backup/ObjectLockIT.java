@@ -50,10 +50,11 @@ final class ObjectLockIT {
                     "ashlar backup repository add %s s3://%s/rack1 --endpoint $S3_URL --key-file key ";
             assertThat(shell.tryTo(add.formatted("plain", "plain") + "--object-lock 1d").errors())
                     .contains("does not enforce Object Lock");
-            shell.run(add.formatted("offsite", BUCKET) + "--object-lock " + LOCK_SECONDS + "s");
+            shell.run(add.formatted("immutable", BUCKET) + "--object-lock " + LOCK_SECONDS + "s");
             MirroredVolume db = MirroredVolume.create(cluster, files, "vault", 64 * MIB);
             db.writeRandom(MIB, 20 * MIB);
-            shell.run("ashlar backup policy set vault vault --repository offsite --every 0 --wait");
+            shell.run(
+                    "ashlar backup policy set vault vault --repository immutable --every 0 --wait");
 
             // The second backup needs the objects of the first, whose own locks have ended by then.
             shell.awaitCondition("BACKUP_LOCKS_EXPIRED", true);
@@ -70,7 +71,7 @@ final class ObjectLockIT {
 
             destroy(client);
 
-            assertThat(shell.tryTo("ashlar backup list offsite").exitCode()).isOne();
+            assertThat(shell.tryTo("ashlar backup list immutable").exitCode()).isOne();
             shell.run(add.formatted("rescue", BUCKET) + "--as-of " + before);
             shell.run("ashlar backup restore rescue vault --suffix .restored --wait");
             MirroredVolume.of(cluster, "vault.restored", db.file()).assertEqual();
