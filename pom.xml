@@ -4,7 +4,7 @@
 
   <groupId>io.ashlar</groupId>
   <artifactId>ashlar</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Ashlar</name>
   <description>A replicated block store for a rack of ordinary servers.</description>
@@ -181,6 +181,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version></plugin>
         <!-- Later versions need Maven 3.9. -->
         <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.3</version></plugin>
@@ -213,7 +214,10 @@
                 <fileset>
                   <directory>${project.build.directory}</directory>
                   <includes><include>ashlar-*.jar</include><include>dist/lib/ashlar-*.jar</include></includes>
-                  <excludes><exclude>**/*-${project.version}*.jar</exclude></excludes>
+                  <excludes>
+                    <exclude>**/*-${project.version}.jar</exclude>
+                    <exclude>**/*-${project.version}-tests.jar</exclude>
+                  </excludes>
                 </fileset>
               </filesets>
             </configuration>

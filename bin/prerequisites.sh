@@ -15,6 +15,7 @@ declare -A SUITE_PACKAGES=(
     [backup]="jq libnbd-bin"
     [console]="chromium-driver npm"
     [core]="chromium-driver"
+    [deploy]="rpm"
     [integrations]="libio-socket-ssl-perl libjson-perl"
     [interfaces]="prometheus"
 )

@@ -15,7 +15,8 @@ write_launcher_jar() {
         -C "$WORK" ashlar-version
 }
 
-# link_runtime DIRECTORY MODULES
+# link_runtime DIRECTORY MODULES [JMODS]: from this JDK, or from the jmods directory of another one.
 link_runtime() {
-    "$JAVA_HOME/bin/jlink" --add-modules "$2" --strip-java-debug-attributes --no-header-files --no-man-pages --output "$1"
+    "$JAVA_HOME/bin/jlink" ${3:+--module-path "$3"} --add-modules "$2" --strip-java-debug-attributes \
+        --no-header-files --no-man-pages --output "$1"
 }

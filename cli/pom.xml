@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.ashlar</groupId><artifactId>ashlar</artifactId><version>0.5.0-SNAPSHOT</version></parent>
+  <parent><groupId>io.ashlar</groupId><artifactId>ashlar</artifactId><version>0.5.0</version></parent>
   <artifactId>ashlar-cli</artifactId>
   <name>Ashlar: the ashlar command and the development cluster</name>
 
@@ -36,6 +36,25 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The packages' bill of materials, with the texts of the licenses. -->
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals><goal>makeBom</goal></goals>
+            <configuration>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <includeLicenseText>true</includeLicenseText>
+              <outputFormat>json</outputFormat>
+              <outputDirectory>${project.build.directory}/dist</outputDirectory>
+              <skipAttach>true</skipAttach>
             </configuration>
           </execution>
         </executions>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.ashlar</groupId><artifactId>ashlar</artifactId><version>0.5.0-SNAPSHOT</version></parent>
+  <parent><groupId>io.ashlar</groupId><artifactId>ashlar</artifactId><version>0.5.0</version></parent>
   <artifactId>ashlar-replication</artifactId>
   <name>Ashlar: the placement-group protocol and its transport</name>
 
@@ -18,6 +18,11 @@
     <dependency>
       <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope>
       <!-- It depends on its builds for all other platforms. -->
+      <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
+    <dependency>
+      <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope>
       <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>org.openucx</groupId><artifactId>jucx</artifactId></dependency>

@@ -2,6 +2,6 @@ apiVersion: v2
 name: ashlar-csi
 description: The CSI driver of Ashlar, a replicated block store
 type: application
-# bin/package sets both.
-version: 0.0.0
-appVersion: unreleased
+# bin/package adds the time of the commit to both.
+version: 0.5.0
+appVersion: 0.5.0
