@@ -1,13 +1,20 @@
 ---
 - name: Install open-iscsi and multipath-tools
-  ansible.builtin.apt:
-    name: [open-iscsi, multipath-tools]
-    install_recommends: false
-  register: ashlar_host_packages
+  ansible.builtin.import_role:
+    name: ashlar_packages
+  vars:
+    ashlar_packages_apt: [open-iscsi, multipath-tools]
+    ashlar_packages_dnf: [iscsi-initiator-utils, device-mapper-multipath]
 
 - name: Configure them
-  when: not (ansible_check_mode and ashlar_host_packages is changed)
+  when: not (ansible_check_mode and ashlar_packages_changed)
   block:
+    - name: Create multipath.conf, without which Red Hat's multipathd ignores all disks
+      ansible.builtin.command:
+        cmd: mpathconf --enable
+        creates: /etc/multipath.conf
+      when: ashlar_packages_manager == 'dnf'
+
     - name: Make the directory for multipath's drop-ins
       ansible.builtin.file:
         path: /etc/multipath/conf.d
@@ -61,7 +68,7 @@
 
         - name: Log in at boot
           ansible.builtin.systemd:
-            name: open-iscsi
+            name: "{{ 'iscsi' if ashlar_packages_manager == 'dnf' else 'open-iscsi' }}"
             enabled: true
 
         # 15 is for a session that exists.

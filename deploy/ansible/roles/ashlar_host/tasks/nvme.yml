@@ -1,8 +1,10 @@
 ---
 - name: Install nvme-cli, and rdma-core if it is needed
-  ansible.builtin.apt:
-    name: "{{ ['nvme-cli'] + (['rdma-core'] if ashlar_host_uses_rdma else []) }}"
-    install_recommends: false
+  ansible.builtin.import_role:
+    name: ashlar_packages
+  vars:
+    ashlar_packages_apt: "{{ ashlar_host_nvme_packages }}"
+    ashlar_packages_dnf: "{{ ashlar_host_nvme_packages }}"
 
 - name: Read the version of nvme-cli
   ansible.builtin.command: nvme version

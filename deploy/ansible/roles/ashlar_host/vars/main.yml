@@ -1,5 +1,6 @@
 ---
 ashlar_host_uses_rdma: "{{ ashlar_host_nvme_transport == 'rdma' }}"
+ashlar_host_nvme_packages: "{{ ['nvme-cli'] + (['rdma-core'] if ashlar_host_uses_rdma else []) }}"
 ashlar_host_portal_field: "{{ 'nvmeRdma' if ashlar_host_uses_rdma else ashlar_host_protocol }}Portals"
 # Discovery over RDMA also lists the TCP portals, and the kernel's multipathing does not prefer RDMA.
 # nvme-cli 3 has no discovery.conf.

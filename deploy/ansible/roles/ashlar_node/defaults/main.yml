@@ -1,6 +1,6 @@
 ---
 # docs/ansible.md describes these. ashlar_node_id, ashlar_disks, ashlar_rdma_addresses and ashlar_nbd_port have no default.
-ashlar_package: "{{ query('fileglob', role_path + '/../../../../target/package/ashlar_*.deb') | sort | last | default('') }}"
+ashlar_package: "{{ query('fileglob', role_path + '/../../../../target/package/' + ashlar_node_package_glob) | sort | last | default('') }}"
 ashlar_address: "{{ ansible_host | default(inventory_hostname) }}"
 ashlar_host_address: "{{ ashlar_address }}"
 ashlar_host_addresses: ["{{ ashlar_host_address }}"]
@@ -16,6 +16,8 @@ ashlar_voter_count: >-
   {{ 5 if groups['ashlar_nodes'] | length >= 5 and ashlar_node_sites | length > 1 else 3 if groups['ashlar_nodes'] | length >= 3 else 1 }}
 ashlar_erase_devices: []
 ashlar_run_options: ""
+ashlar_drain_failing_disks: false
+ashlar_open_firewall: true
 ashlar_health_timeout: 3600
 ashlar_drain_timeout: 86400
 ashlar_restart_pause: 15

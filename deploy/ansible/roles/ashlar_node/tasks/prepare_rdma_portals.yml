@@ -40,10 +40,12 @@
     foreign: "{{ ashlar_node_rdma_interfaces.results | rejectattr('stdout') | map(attribute='item') | list }}"
 
 - name: Install the RDMA libraries
-  ansible.builtin.apt:
-    name: [rdma-core, librdmacm1, ibverbs-providers]
-    install_recommends: false
-    cache_valid_time: 3600
+  ansible.builtin.import_role:
+    name: ashlar_packages
+  vars:
+    ashlar_packages_apt: [rdma-core, librdmacm1, ibverbs-providers]
+    ashlar_packages_dnf: [rdma-core, librdmacm, libibverbs]
+    ashlar_packages_refresh: true
   # In check mode the module cannot install its own prerequisite on a fresh server.
   when: ashlar_node_file.stat.exists or not ansible_check_mode
 

@@ -32,9 +32,11 @@
         ports: "{{ ashlar_node_rdma_ports.stdout_lines | default([]) }}"
 
     - name: Install UCX and the verbs providers
-      ansible.builtin.apt:
-        name: [libucx0, ibverbs-providers]
-        install_recommends: false
-        cache_valid_time: 3600
+      ansible.builtin.import_role:
+        name: ashlar_packages
+      vars:
+        ashlar_packages_apt: [libucx0, ibverbs-providers]
+        ashlar_packages_dnf: [ucx, ucx-ib, libibverbs]
+        ashlar_packages_refresh: true
       # In check mode the module cannot install its own prerequisite on a fresh server.
       when: ashlar_node_file.stat.exists or not ansible_check_mode

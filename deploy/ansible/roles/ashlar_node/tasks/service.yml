@@ -26,6 +26,7 @@
     - {key: dataDirectories, value: "{{ ashlar_node_data_disks | map(attribute='path') | list }}"}
     - {key: deviceClasses, value: "{{ ashlar_node_classes }}"}
     - {key: indexDirectories, value: "{{ ashlar_node_indexes }}"}
+    - {key: smart, value: "{{ {'drainFailing': true} if ashlar_drain_failing_disks | bool else {} }}"}
     - {key: site, value: "{{ ashlar_site | string }}"}
     - {key: failureDomain, value: "{{ ashlar_failure_domain | string }}"}
   register: ashlar_node_settings

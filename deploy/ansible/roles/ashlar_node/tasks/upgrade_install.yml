@@ -12,13 +12,19 @@
     state: stopped
 
 # The apt module would skip a package of the same version, which an interrupted run may have left incomplete.
-- name: Install the package # noqa: command-instead-of-module
+- name: Install the .deb # noqa: command-instead-of-module
   ansible.builtin.command: >-
     apt-get install --yes --reinstall --allow-downgrades --no-install-recommends
-    -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold /var/cache/ashlar.deb
+    -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold {{ ashlar_node_package_copy }}
   environment:
     DEBIAN_FRONTEND: noninteractive
   changed_when: true
+  when: not ashlar_node_uses_rpm
+
+- name: Install the RPM # noqa: command-instead-of-module
+  ansible.builtin.command: rpm --upgrade --replacepkgs --oldpackage {{ ashlar_node_package_copy }}
+  changed_when: true
+  when: ashlar_node_uses_rpm
 
 - name: Start the node
   ansible.builtin.systemd:

@@ -9,13 +9,13 @@
 - name: Copy the package
   ansible.builtin.copy:
     src: "{{ ashlar_package }}"
-    dest: /var/cache/ashlar.deb
+    dest: "{{ ashlar_node_package_copy }}"
     mode: "0644"
   check_mode: false
 
 # Reading the whole archive finds a truncated one while the node still runs.
 - name: Read its version and its format versions
-  ansible.builtin.shell: dpkg-deb --contents /var/cache/ashlar.deb > /dev/null && dpkg-deb --field /var/cache/ashlar.deb Package Version Ashlar-Formats
+  ansible.builtin.script: describe-package {{ ashlar_node_package_copy }}
   register: ashlar_node_fields
   changed_when: false
   check_mode: false

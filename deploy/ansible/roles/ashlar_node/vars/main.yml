@@ -1,5 +1,11 @@
 ---
 ashlar_node_upgrade_marker: /var/cache/ashlar.upgrading
+ashlar_node_uses_rpm: "{{ ashlar_packages_manager | default('apt') == 'dnf' }}"
+ashlar_node_machine: "{{ ansible_facts.architecture | default('x86_64') }}"
+ashlar_node_package_glob: >-
+  {{ 'ashlar-*.' + ashlar_node_machine + '.rpm' if ashlar_node_uses_rpm
+     else 'ashlar_*_' + ('arm64' if ashlar_node_machine == 'aarch64' else 'amd64') + '.deb' }}
+ashlar_node_package_copy: /var/cache/ashlar.{{ 'rpm' if ashlar_node_uses_rpm else 'deb' }}
 # Always a list: with a string, "in" would find /dev/sda in /dev/sdaa.
 ashlar_node_erasable: >-
   {{ ashlar_erase_devices | regex_findall('[^][,"\x27\s]+') if ashlar_erase_devices is string else ashlar_erase_devices or [] }}
