@@ -19,6 +19,7 @@ info:
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
   version: 1.5.0
+  x-ashlar-release: 0.5.0
   license:
     name: Apache License 2.0
     identifier: Apache-2.0
@@ -523,6 +524,23 @@ paths:
       responses:
         '204': {description: The limits are removed}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/pools/{pool}/latency:
+    parameters: [{name: pool, in: path, required: true, description: Name of a pool, schema: {type: string}}]
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: setPoolLatency
+      tags: [pools]
+      summary: Set or remove a pool's latency target.
+      description: >-
+        Above it, volumes with deep queues are throttled by weight. Needs format version 3.
+      x-ashlar-audit: set the latency target of pool {pool}
+      x-ashlar-role: operator
+      x-ashlar-verbs: [pool latency]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/LatencyTarget'}}}}
+      responses:
+        '200': {description: The target, content: {application/json: {schema: {$ref: '#/components/schemas/LatencyTarget'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+
   /v1/placement-groups:
     get:
       operationId: listPlacementGroups
@@ -1036,6 +1054,23 @@ paths:
       responses:
         '204': {description: The limits are removed}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/volumes/{volume}/priority:
+    parameters: [{$ref: '#/components/parameters/Volume'}]
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: prioritizeVolume
+      tags: [volumes]
+      summary: Set a volume's weight and reserved rate.
+      description: >-
+        Omitted values are the defaults. Any other value gives the pool a latency target, if it has none.
+        Needs format version 3.
+      x-ashlar-audit: set the priority of volume {volume}
+      x-ashlar-role: operator
+      x-ashlar-verbs: [volume priority]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Priority'}}}}
+      responses:
+        '200': {description: The priority, content: {application/json: {schema: {$ref: '#/components/schemas/Priority'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/statistics:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     get:
@@ -1063,6 +1098,29 @@ paths:
       x-ashlar-verbs: [top]
       responses:
         '200': {description: Statistics for the requested interval, content: {application/json: {schema: {$ref: '#/components/schemas/Activity'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/slowest:
+    get:
+      parameters:
+        - {name: seconds, in: query, description: 'How far to look back; default 60', schema: {type: integer, minimum: 1, maximum: 900}}
+        - {name: rows, in: query, description: 'How many commands; default 20', schema: {type: integer, minimum: 1, maximum: 500}}
+      operationId: listSlowestCommands
+      tags: [volumes]
+      summary: The slowest recent commands of hosts, with their latency by stage.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [top]
+      responses:
+        '200': {description: The slowest first, content: {application/json: {schema: {$ref: '#/components/schemas/SlowCommands'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/local/slowest:
+    get:
+      operationId: showLocalSlowestCommands
+      tags: [volumes]
+      summary: This node's slowest recent steps of commands. For use by other nodes.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The steps, content: {application/json: {schema: {$ref: '#/components/schemas/SlowSteps'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/local/statistics:
     get:
@@ -3261,6 +3319,7 @@ components:
         fragments: {type: [boolean, 'null'], description: 'True if it may have fragments of erasure-coded data, or absent'}
         deviceClass: {type: [string, 'null'], description: '`nvme`, `ssd` or `hdd`; absent before format version 3'}
         indexDirectory: {type: [string, 'null'], description: 'Where its index and journal are, if not in `directory`'}
+        disks: {type: [array, 'null'], items: {$ref: '#/components/schemas/Disk'}, description: 'The disks that it is on; for a failed device, as last seen'}
     DeviceSettings:
       type: object
       additionalProperties: false
@@ -3635,6 +3694,7 @@ components:
         qos: {anyOf: [{$ref: '#/components/schemas/Qos'}, {type: 'null'}]}
         coding: {anyOf: [{$ref: '#/components/schemas/PoolCoding'}, {type: 'null'}], description: Absent if all its data is replicated}
         layout: {anyOf: [{$ref: '#/components/schemas/PoolLayout'}, {type: 'null'}], description: Absent if it may use any node and device}
+        latencyTargetMicros: {type: [integer, 'null'], format: int64, description: 'Absent if it has none'}
     PoolCoding:
       type: object
       required: [coldSeconds, groupsLeft]
@@ -3829,6 +3889,7 @@ components:
         usedBytes: {type: [integer, 'null'], format: int64, description: Upper bound of the allocated space; absent unless it was computed}
         origin: {type: [string, 'null'], format: uuid, description: 'For a clone: the id of its snapshot, or the identity of its volume. Absent if it was made before format version 2'}
         wwn: {type: [string, 'null'], description: 'The NAA identifier that SCSI hosts see, as 32 hexadecimal digits'}
+        priority: {anyOf: [{$ref: '#/components/schemas/Priority'}, {type: 'null'}]}
     Snapshot:
       type: object
       required: [volume, name, id, bytes, created, isProtected, clones]
@@ -4692,3 +4753,105 @@ components:
         passwordSecret: {type: [string, 'null']}
         noTls: {type: [boolean, 'null'], description: For an SMTP relay without STARTTLS}
         caCertificates: {type: [string, 'null'], description: 'In PEM format; the CAs that each node trusts if absent'}
+    Priority:
+      type: object
+      additionalProperties: false
+      properties:
+        weight: {type: [integer, 'null'], description: 'From 1 to 1000; default 100'}
+        reservedIops: {type: [integer, 'null'], format: int64, description: 'Commands per second that are never throttled for other volumes; each 32 KiB counts as one'}
+    LatencyTarget:
+      type: object
+      additionalProperties: false
+      properties:
+        micros: {type: [integer, 'null'], format: int64, description: 'From 500 to 1000000; absent for none'}
+    Disk:
+      type: object
+      description: A physical disk, with what its last SMART report says.
+      required: [name, status]
+      properties:
+        name: {type: string, description: 'The kernel''s name, such as sda'}
+        status: {type: string, description: 'OK, WORN, FAILING, or UNKNOWN without a report'}
+        problem: {type: [string, 'null'], description: 'The reason for another status than OK'}
+        model: {type: [string, 'null']}
+        serial: {type: [string, 'null']}
+        slot: {type: [string, 'null'], description: 'Its enclosure slot, or else its path on the bus'}
+        wearPercent: {type: [integer, 'null'], format: int64, description: 'The used part of its rated endurance'}
+        sparePercent: {type: [integer, 'null'], format: int64}
+        mediaErrors: {type: [integer, 'null'], format: int64, description: 'Uncorrectable errors and pending sectors'}
+        reallocatedSectors: {type: [integer, 'null'], format: int64}
+        temperatureCelsius: {type: [integer, 'null'], format: int64}
+        temperatureLimitCelsius: {type: [integer, 'null'], format: int64}
+        reportedAt: {type: [string, 'null'], format: date-time}
+    SlowCommands:
+      type: object
+      required: [commands, silentNodes]
+      properties:
+        commands: {type: array, items: {$ref: '#/components/schemas/SlowCommand'}}
+        silentNodes: {type: array, items: {type: integer}, description: 'Nodes whose commands are missing, because they did not answer'}
+    SlowCommand:
+      type: object
+      required: [id, began, millis, host, volume, operation, offset, bytes, node, stages]
+      properties:
+        id: {type: string, description: '32 hexadecimal digits; the same in each response'}
+        began: {type: string, format: date-time}
+        millis: {type: number}
+        host: {type: string}
+        volume: {type: string}
+        operation: {type: string}
+        offset: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        error: {type: [string, 'null'], description: 'Absent if it succeeded'}
+        node: {type: integer, description: 'That received it from the host'}
+        owner: {type: [integer, 'null'], description: 'Absent if the owner has no record of it; ''forwardingMillis'' then includes the later stages'}
+        stages: {$ref: '#/components/schemas/Stages'}
+        lastReplica: {anyOf: [{$ref: '#/components/schemas/LastReplica'}, {type: 'null'}]}
+    LastReplica:
+      type: object
+      description: The replica that answered last. Without it, 'networkMillis' includes the later stages.
+      required: [group, node]
+      properties:
+        group: {type: string}
+        node: {type: integer}
+        device: {type: [string, 'null'], format: uuid, description: 'Absent for a replica that is catching up'}
+        directory: {type: [string, 'null']}
+        disks: {type: [array, 'null'], items: {$ref: '#/components/schemas/Disk'}}
+    SlowSteps:
+      type: object
+      required: [ingress, owner, group]
+      properties:
+        ingress: {type: array, items: {$ref: '#/components/schemas/IngressStep'}}
+        owner: {type: array, items: {$ref: '#/components/schemas/OwnerStep'}}
+        group: {type: array, items: {$ref: '#/components/schemas/GroupStep'}}
+    IngressStep:
+      type: object
+      required: [ageNanos, nanos, hostDataNanos, command, host, volume, operation, offset, bytes]
+      properties:
+        ageNanos: {type: integer, format: int64, description: 'Since it ended'}
+        nanos: {type: integer, format: int64}
+        hostDataNanos: {type: integer, format: int64}
+        command: {type: string, description: 'Identifies it among the cluster''s commands'}
+        host: {type: string}
+        volume: {type: integer, format: int64}
+        operation: {type: string}
+        offset: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        error: {type: [string, 'null']}
+    OwnerStep:
+      type: object
+      required: [ageNanos, nanos, groupNanos, command, request]
+      properties:
+        ageNanos: {type: integer, format: int64, description: 'Since it ended'}
+        nanos: {type: integer, format: int64}
+        groupNanos: {type: integer, format: int64}
+        command: {type: string}
+        request: {type: string, description: 'Identifies what was asked of the group'}
+    GroupStep:
+      type: object
+      required: [ageNanos, nanos, deviceNanos, copiesNanos, request, last]
+      properties:
+        ageNanos: {type: integer, format: int64, description: 'Since it ended'}
+        nanos: {type: integer, format: int64}
+        deviceNanos: {type: integer, format: int64}
+        copiesNanos: {type: integer, format: int64}
+        request: {type: string, description: 'Identifies what was asked of the group'}
+        last: {$ref: '#/components/schemas/LastReplica'}

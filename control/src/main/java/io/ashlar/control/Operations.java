@@ -39,6 +39,7 @@ import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Peers;
 import io.ashlar.control.health.EventRecorder;
 import io.ashlar.control.health.HealthOperations;
+import io.ashlar.control.health.SlowestOperations;
 import io.ashlar.control.health.StatisticsOperations;
 import io.ashlar.control.hosts.HostGroupOperations;
 import io.ashlar.control.hosts.HostOperations;
@@ -131,6 +132,7 @@ public final class Operations {
 
     public final HealthOperations health;
     public final StatisticsOperations statistics;
+    public final SlowestOperations slowest;
     public final EventRecorder eventRecorder;
     public final ChannelOperations channels;
     public final Notifier notifier;
@@ -215,6 +217,7 @@ public final class Operations {
 
         health = new HealthOperations(control, cluster, local);
         statistics = new StatisticsOperations(control, local, peers);
+        slowest = new SlowestOperations(control, local, peers);
         eventRecorder = new EventRecorder(control, cluster);
         channels = new ChannelOperations(control, local, keys);
         notifier = new Notifier(control, cluster, local);

@@ -1,12 +1,17 @@
 package io.ashlar.replication;
 
 import io.ashlar.common.StageTimes;
+import io.ashlar.common.trace.SlowLog;
+import io.ashlar.common.trace.Steps;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counters of this node's placement groups, since the process started. */
 public final class ReplicationCounters {
     /** The latency of hosts' reads and writes at this node's groups, by stage. */
     public final StageTimes stages = new StageTimes();
+
+    /** The slowest recent requests of hosts at this node's groups. */
+    public final SlowLog<Steps.AtGroup> slowRequests = new SlowLog<>(Steps.PARTS);
 
     /** Reads that this node served, and their bytes. */
     public final LongAdder reads = new LongAdder();

@@ -14,6 +14,7 @@ import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.model.VolumePriority;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.PoolMoves;
@@ -411,7 +412,23 @@ public final class SimulatedCluster
                 new ClusterCommand.LimitPool(log.newest().pools().firstKey(), randomLimits()));
         volumes.forEach(
                 volume -> log.applySurely(new VolumeCommand.LimitVolume(volume, randomLimits())));
+        prioritize();
         world.after(world.random().between(100 * SimWorld.MILLI, LIMITS_NANOS), this::limit);
+    }
+
+    /** Changes the weights, under a latency target that cannot be met. */
+    private void prioritize() {
+        if (log.newest().versions().active() >= 3) {
+            log.applySurely(
+                    new ClusterCommand.SetPoolLatency(log.newest().pools().firstKey(), 500));
+            for (VolumeId volume : volumes) {
+                int weight =
+                        1 + Math.floorMod(log.newest().index() * 397, VolumePriority.WEIGHT_MAX);
+                log.applySurely(
+                        new VolumeCommand.PrioritizeVolume(
+                                volume, new VolumePriority(weight, weight % 2 * 10L)));
+            }
+        }
     }
 
     /** Switches the first volume to sync durability. */
@@ -903,6 +920,11 @@ public final class SimulatedCluster
         volumes.forEach(volume -> growTo(volume, Founding.fullBytes(options)));
         isHealing = true;
         if (options.limited()) {
+            log.newest()
+                    .qos()
+                    .latencyTargets()
+                    .keySet()
+                    .forEach(pool -> log.applySurely(new ClusterCommand.SetPoolLatency(pool, 0)));
             log.newest()
                     .pools()
                     .keySet()

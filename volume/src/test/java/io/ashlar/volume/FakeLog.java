@@ -252,6 +252,8 @@ final class FakeLog {
                     ProjectCommand.CreateProject _,
                     VolumeCommand.RenameVolume _,
                     VolumeCommand.LimitVolume _,
+                    VolumeCommand.PrioritizeVolume _,
+                    ClusterCommand.SetPoolLatency _,
                     ClusterCommand.LimitPool _ -> {
                 Result result = ControlStateMachine.apply(newest(), newest().index() + 1, command);
                 history.add(result.state());

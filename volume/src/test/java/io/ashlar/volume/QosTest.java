@@ -38,58 +38,6 @@ class QosTest {
         world.run(2 * SECOND);
     }
 
-    /** A host that has so many commands under way, always. */
-    private final class Load {
-        private final Front front;
-        private final IoRequest request;
-        private long done;
-        private long refused;
-        private long longest;
-        private boolean isOver;
-
-        Load(int node, String host, IoRequest request, int depth) {
-            this.front = Front.login(world, node, host);
-            this.request = request;
-            front.sendUntilTaken(Front.read(request.volume(), 0, 512));
-            for (int i = 0; i < depth; i++) {
-                send();
-            }
-        }
-
-        private void send() {
-            front.on(() -> {
-                long sent = world.nanos();
-                front.connection.received(48, true);
-                front.connection.submit(
-                        request, front.connection.stamp(), result -> onAnswer(result, sent));
-            });
-        }
-
-        private void onAnswer(IoResult result, long sent) {
-            longest = Math.max(longest, world.nanos() - sent);
-            if (result instanceof IoResult.Done) {
-                done++;
-            } else {
-                refused++;
-            }
-            if (!isOver) {
-                world.at(result instanceof IoResult.Done ? 0 : 10 * MILLI, this::send);
-            }
-        }
-
-        /** Commands per second while the world runs for so long. */
-        double rate(long nanos) {
-            long before = done;
-            for (long end = world.nanos() + nanos; world.nanos() < end; ) {
-                world.run(Math.min(SECOND, end - world.nanos()));
-                // What the fakes remember would not fit into memory.
-                world.storage.applied.clear();
-                world.nodes.values().forEach(node -> node.transport.sent.clear());
-            }
-            return (done - before) * 1e9 / nanos;
-        }
-    }
-
     private void limit(VolumeId limited, long iops, long bytes, long burst) {
         world.log.apply(new VolumeCommand.LimitVolume(limited, new QosLimits(iops, bytes, burst)));
     }
@@ -114,7 +62,7 @@ class QosTest {
     void theRateIsTheLimit(long iops, long bytes, int length, int depth, double expected) {
         long unlimited = (long) (5 * expected);
         world.storage.delay = _ -> depth * SECOND / unlimited;
-        Load load = new Load(2, "host", Front.read(volume, 0, length), depth);
+        Load load = new Load(world, 2, "host", Front.read(volume, 0, length), depth);
         assertThat(load.rate(SECOND)).isGreaterThan(2 * expected);
         limit(volume, iops, bytes, 0);
         world.run(SECOND);
@@ -129,7 +77,7 @@ class QosTest {
     void whatWasNotUsedMayBeUsedAtOnce() {
         limit(volume, 100, 0, 5);
         world.run(60 * SECOND);
-        Load load = new Load(1, "host", Front.read(volume, 0, 4096), 16);
+        Load load = new Load(world, 1, "host", Front.read(volume, 0, 4096), 16);
         assertThat(load.rate(SECOND)).isCloseTo(600, within(20.0));
         assertThat(load.rate(10 * SECOND)).isCloseTo(100, within(2.0));
     }
@@ -138,8 +86,8 @@ class QosTest {
     @Test
     void aDeepQueueStarvesNobody() {
         limit(volume, 200, 0, 0);
-        Load deep = new Load(1, "a", Front.read(volume, 0, 4096), 128);
-        Load shallow = new Load(1, "b", Front.read(volume, 0, 4096), 2);
+        Load deep = new Load(world, 1, "a", Front.read(volume, 0, 4096), 128);
+        Load shallow = new Load(world, 1, "b", Front.read(volume, 0, 4096), 2);
         world.run(SECOND);
         double rate = shallow.rate(10 * SECOND);
         assertThat(rate).isCloseTo(100, within(5.0));
@@ -153,7 +101,7 @@ class QosTest {
     @Test
     void nothingIsIssuedThatHasBecomeTooOld() {
         limit(volume, 10, 0, 0);
-        Load load = new Load(1, "host", Front.read(volume, 0, 4096), 300);
+        Load load = new Load(world, 1, "host", Front.read(volume, 0, 4096), 300);
         assertThat(load.rate(40 * SECOND)).isCloseTo(10, within(0.5));
         assertThat(load.refused).isPositive();
         assertThat(load.longest).isLessThan(9 * SECOND);
@@ -186,7 +134,7 @@ class QosTest {
     @Test
     void aMoveTakesAlongWhatWaits() {
         limit(volume, 50, 0, 0);
-        Load load = new Load(3, "host", Front.write(volume, 0, 4096, 1), 64);
+        Load load = new Load(world, 3, "host", Front.write(volume, 0, 4096, 1), 64);
         world.run(SECOND);
         for (int target = 2; target <= 3; target++) {
             List<MoveResult> results = new ArrayList<>();
@@ -207,7 +155,7 @@ class QosTest {
     @Test
     void aChangeOfReservationsDoesNotWait() {
         limit(volume, 10, 0, 0);
-        Load load = new Load(1, "host", Front.read(volume, 0, 4096), 20);
+        Load load = new Load(world, 1, "host", Front.read(volume, 0, 4096), 20);
         world.run(SECOND);
         long before = world.nanos();
         Sent change =
@@ -224,12 +172,12 @@ class QosTest {
         VolumeId third = world.log.createVolume(16 << 20, world.node(2).self, 2);
         world.run(SECOND);
         limitPool(1_000, 0);
-        Load one = new Load(1, "a", Front.read(volume, 0, 4096), 32);
+        Load one = new Load(world, 1, "a", Front.read(volume, 0, 4096), 32);
         world.run(2 * SECOND);
         assertThat(one.rate(10 * SECOND)).isCloseTo(1_000, EXACT);
 
-        Load two = new Load(2, "b", Front.read(second, 0, 4096), 32);
-        Load three = new Load(2, "c", Front.read(third, 0, 4096), 4);
+        Load two = new Load(world, 2, "b", Front.read(second, 0, 4096), 32);
+        Load three = new Load(world, 2, "c", Front.read(third, 0, 4096), 4);
         world.run(2 * SECOND);
         long before = one.done + two.done + three.done;
         double share = three.rate(10 * SECOND);

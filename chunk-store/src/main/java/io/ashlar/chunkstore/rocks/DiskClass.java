@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore.rocks;
 
+import io.ashlar.chunkstore.BlockDevices;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PageFile;
 import io.ashlar.common.Clock;
@@ -9,8 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Detects the class of a disk. For an HDD, the kernel's rotational flag is not enough, since
@@ -30,7 +29,7 @@ final class DiskClass {
      * @param pages the number of written pages at the start of the file
      */
     static DeviceClass of(Path path, DiskFile file, int pages, Clock clock) throws IOException {
-        Path disk = sysfsDirectory(path);
+        Path disk = BlockDevices.of(path);
         if (hasRotationalFlag(disk) && readsSlowly(file, pages, clock)) {
             return DeviceClass.HDD;
         }
@@ -42,20 +41,8 @@ final class DiskClass {
      * LVM or LUKS.
      */
     static boolean isNvme(Path disk) throws IOException {
-        Path real = disk.toRealPath();
-        Path slaves = real.resolve("slaves");
-        List<Path> parts = List.of();
-        if (Files.isDirectory(slaves)) {
-            try (Stream<Path> entries = Files.list(slaves)) {
-                parts = entries.toList();
-            }
-        }
-        for (Path part : parts) {
-            if (!isNvme(part)) {
-                return false;
-            }
-        }
-        return !parts.isEmpty() || String.valueOf(real.getFileName()).startsWith("nvme");
+        return BlockDevices.disksOf(disk).stream()
+                .allMatch(whole -> String.valueOf(whole.getFileName()).startsWith("nvme"));
     }
 
     private static boolean readsSlowly(DiskFile file, int pages, Clock clock) throws IOException {
@@ -79,13 +66,6 @@ final class DiskClass {
         long[] sorted = nanos.clone();
         Arrays.sort(sorted);
         return sorted[sorted.length / 2] > SLOW_NANOS;
-    }
-
-    private static Path sysfsDirectory(Path path) throws IOException {
-        long device = ((Number) Files.getAttribute(path, "unix:dev")).longValue();
-        long major = (device >>> 8 & 0xFFF) | (device >>> 32 & ~0xFFFL);
-        long minor = (device & 0xFF) | (device >>> 12 & ~0xFFL);
-        return Path.of("/sys/dev/block", major + ":" + minor);
     }
 
     private static boolean hasRotationalFlag(Path disk) throws IOException {

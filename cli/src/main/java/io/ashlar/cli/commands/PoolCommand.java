@@ -6,9 +6,13 @@ import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.StatusText;
+import io.ashlar.cli.text.VolumeText;
+import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -195,6 +199,45 @@ public final class PoolCommand {
             @Parameters(paramLabel = "NAME", description = "The pool.") String name,
             @Mixin QosOptions limits) {
         limits.change(connection, PATH + "/" + ClusterClient.segment(name), "pool " + name);
+    }
+
+    @Command(
+            name = "latency",
+            description = {
+                "Set a pool's latency target.",
+                "Above it, volumes with deep queues are throttled by weight, so that they do not slow the others. A volume that is the only active one is never throttled."
+            })
+    void latency(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The pool.") String name,
+            @Parameters(
+                            paramLabel = "TIME|off",
+                            description =
+                                    "From 0.5ms to 1000ms; about three times the latency of a write in the idle pool.")
+                    String target) {
+        Matcher time =
+                Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,3})?) ?(us|ms|s)")
+                        .matcher(target.strip());
+        Long micros = null;
+        if (time.matches()) {
+            micros =
+                    new BigDecimal(time.group(1))
+                            .movePointRight(3 * List.of("us", "ms", "s").indexOf(time.group(2)))
+                            .longValue();
+        }
+        if (micros == null ? !target.equals("off") : micros == 0) {
+            throw connection.usage(
+                    "'" + target + "' is not a latency target; write for example 3ms, or off");
+        }
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                PATH + "/" + ClusterClient.segment(name) + "/latency",
+                                new Schemas.LatencyTarget(micros));
+        String result = VolumeText.latencyTarget(micros);
+        connection.print(json, () -> "pool " + name + " has " + result + "\n");
     }
 
     @Command(name = "list", description = "List the pools.")

@@ -4,9 +4,11 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.text.SlowestTable;
 import io.ashlar.cli.text.StagesTable;
 import io.ashlar.cli.text.Table;
 import io.ashlar.cli.text.Terminal;
+import io.ashlar.cli.trace.OtlpSpans;
 import java.io.PrintWriter;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
@@ -34,6 +36,8 @@ import tools.jackson.databind.JsonNode;
         })
 public final class TopCommand implements Callable<Integer> {
     private static final int INTERVAL_MAX = 30;
+    private static final int SINCE_SECONDS_MAX = 900;
+    private static final int SLOWEST_ROWS_MAX = 500;
     private static final double MIB = 1024 * 1024;
 
     /** Moves the cursor home; the other sequences erase the rest of a line and of the screen. */
@@ -65,7 +69,8 @@ public final class TopCommand implements Callable<Integer> {
     @Option(
             names = "--rows",
             paramLabel = "N",
-            description = "Show only the N busiest volumes; default ${DEFAULT-VALUE}.")
+            description =
+                    "Show only the N busiest volumes, or the N slowest commands; default ${DEFAULT-VALUE}.")
     private int rows = 20;
 
     @Option(
@@ -77,10 +82,34 @@ public final class TopCommand implements Callable<Integer> {
             })
     private boolean isByStage;
 
+    @Option(
+            names = "--slowest",
+            description =
+                    "Print the slowest recent commands instead, with their host, their latency by stage, and the disk that answered last.")
+    private boolean isSlowest;
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "With --slowest: how far to look back, up to 15min; default 1min.")
+    private @Nullable String since;
+
+    @Option(
+            names = "--otlp",
+            description =
+                    "With --slowest: print OpenTelemetry spans, as JSON for a collector's /v1/traces.")
+    private boolean isOtlp;
+
     @Override
     public Integer call() {
         if (interval < 1 || interval > INTERVAL_MAX || rows < 1) {
             throw connection.usage("--interval takes 1 to " + INTERVAL_MAX + ", --rows at least 1");
+        }
+        if (isSlowest) {
+            return printSlowest();
+        }
+        if (since != null || isOtlp) {
+            throw connection.usage("--since and --otlp need --slowest");
         }
         boolean isLive = !isOnce && connection.isForPeople() && Terminal.isPresent();
         PrintWriter out = connection.out();
@@ -108,6 +137,22 @@ public final class TopCommand implements Callable<Integer> {
                                         Integer.MAX_VALUE));
             }
         } while (!isOnce && !out.checkError());
+        return CliException.EXIT_OK;
+    }
+
+    private int printSlowest() {
+        long seconds = since == null ? 60 : connection.seconds(since);
+        if (seconds < 1 || seconds > SINCE_SECONDS_MAX || rows > SLOWEST_ROWS_MAX) {
+            throw connection.usage("--since takes 1s to 15min, --rows at most " + SLOWEST_ROWS_MAX);
+        }
+        JsonNode json = connection.client().get("/v1/slowest?seconds=" + seconds + "&rows=" + rows);
+        var slowest = ClusterClient.convert(json, Schemas.SlowCommands.class);
+        if (isOtlp) {
+            connection.out().println(OtlpSpans.of(slowest.commands()));
+            connection.out().flush();
+        } else {
+            connection.print(json, () -> SlowestTable.of(slowest));
+        }
         return CliException.EXIT_OK;
     }
 

@@ -327,6 +327,48 @@ public final class VolumeCommand {
     }
 
     @Command(
+            name = "priority",
+            description = {
+                "Set a volume's weight and reserved rate; an omitted one returns to its default.",
+                "They apply while the pool's latency is above its target. A pool without a target gets one; see 'ashlar pool latency'."
+            })
+    void priority(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The volume.") String name,
+            @Option(
+                            names = "--weight",
+                            paramLabel = "N",
+                            description = "From 1 to 1000; default 100.")
+                    @Nullable Integer weight,
+            @Option(
+                            names = "--reserved-iops",
+                            paramLabel = "N",
+                            description =
+                                    "Commands per second that are never throttled for other volumes; each 32 KiB counts as one.")
+                    @Nullable Long reservedIops) {
+        if (weight == null && reservedIops == null) {
+            throw connection.usage(
+                    "give --weight, --reserved-iops or both; --weight 100 alone is the default");
+        }
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                PATH + ClusterClient.segment(name) + "/priority",
+                                new Schemas.Priority(weight, reservedIops));
+        connection.print(
+                json,
+                () ->
+                        "volume "
+                                + name
+                                + " has "
+                                + VolumeText.priority(
+                                        ClusterClient.convert(json, Schemas.Priority.class))
+                                + "\n");
+    }
+
+    @Command(
             name = "delete",
             description = {
                 "Delete a volume: it is unmapped from all hosts, and its data is deleted after"

@@ -276,7 +276,7 @@ public final class StatusText {
                                     ? ""
                                     : ", index in " + device.indexDirectory()));
         }
-        return text.append(table.render()).toString();
+        return text.append(table.render()).append(DiskText.table(node.devices())).toString();
     }
 
     private static String link(Schemas.DataLink link) {
@@ -409,6 +409,11 @@ public final class StatusText {
                     .append(", on the disks after a flush\n");
         }
         text.append("limits       ").append(VolumeText.qos(volume.qos())).append('\n');
+        if (volume.priority() != null) {
+            text.append("priority     ")
+                    .append(VolumeText.priority(volume.priority()))
+                    .append('\n');
+        }
         if (volume.standbyOf() != null) {
             text.append("standby      of mirror ")
                     .append(volume.standbyOf())
@@ -516,8 +521,18 @@ public final class StatusText {
         }
         return table.render()
                 + pools.stream()
-                        .map(pool -> layout(pool) + coding(pool))
+                        .map(pool -> layout(pool) + coding(pool) + latency(pool))
                         .collect(Collectors.joining());
+    }
+
+    private static String latency(Schemas.Pool pool) {
+        return pool.latencyTargetMicros() == null
+                ? ""
+                : "pool "
+                        + pool.name()
+                        + " has "
+                        + VolumeText.latencyTarget(pool.latencyTargetMicros())
+                        + "\n";
     }
 
     private static String layout(Schemas.Pool pool) {

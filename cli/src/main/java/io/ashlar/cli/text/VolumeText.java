@@ -3,6 +3,7 @@ package io.ashlar.cli.text;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.common.ByteSize;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -132,5 +133,21 @@ public final class VolumeText {
             return "locked until " + snapshot.lockedUntil();
         }
         return snapshot.isProtected() ? "yes" : "no";
+    }
+
+    public static String priority(Schemas.Priority priority) {
+        return "weight "
+                + priority.weight()
+                + (priority.reservedIops() == null
+                        ? ""
+                        : ", " + priority.reservedIops() + " IOPS reserved");
+    }
+
+    public static String latencyTarget(@Nullable Long micros) {
+        return micros == null
+                ? "no latency target"
+                : "a latency target of "
+                        + BigDecimal.valueOf(micros, 3).stripTrailingZeros().toPlainString()
+                        + " ms";
     }
 }

@@ -19,6 +19,7 @@ final class StorageChecks {
         SortedMap<String, Integer> lostBlocks = new TreeMap<>();
         for (Schemas.Local answer : survey.answers().values()) {
             answer.devices().forEach(device -> checkDevice(answer.node(), device, raise));
+            DiskChecks.check(answer.node(), answer.devices(), answer.wallMillis(), raise);
             Schemas.NodeScrub scrub = answer.scrub();
             if (scrub != null) {
                 scrub.unrecoverable()
@@ -59,7 +60,11 @@ final class StorageChecks {
             raise.accept(
                     HealthCode.DEVICE_FAILED.about(
                             subject,
-                            name + " has failed (" + device.failure() + ")",
+                            name
+                                    + " has failed ("
+                                    + device.failure()
+                                    + ")"
+                                    + DiskChecks.location(device),
                             "replace it with 'ashlar device replace %s %s'"
                                     .formatted(node, device.id())));
         } else if (Boolean.FALSE.equals(device.writable())) {

@@ -156,6 +156,7 @@ public final class ClusterOperations {
                 device.failure()
                         .or(() -> device.device().flatMap(ChunkDevice::failure))
                         .orElse(null);
+        List<Schemas.Disk> disks = local.disks(device.id());
         return new Schemas.Device(
                 device.id().value(),
                 space == null ? null : space.capacityBytes(),
@@ -172,7 +173,8 @@ public final class ClusterOperations {
                 node != null && node.isDraining(device.id()),
                 CodingViews.anyPool(state, coding -> coding.holders().containsKey(device.id())),
                 LayoutViews.classOf(node, device.id()),
-                device.indexDirectory().map(Path::toString).orElse(null));
+                device.indexDirectory().map(Path::toString).orElse(null),
+                disks.isEmpty() ? null : disks);
     }
 
     /** The status as the caller's project may see it. */

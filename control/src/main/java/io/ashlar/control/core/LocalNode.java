@@ -6,10 +6,10 @@ import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.StageTimes;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.EncodedSpace;
+import io.ashlar.replication.ReplicationCounters;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.transport.LinkStatus;
 import io.ashlar.volume.AssociationId;
@@ -73,8 +73,11 @@ public interface LocalNode {
     /** The usage in percent at which a device counts as nearly full. */
     int nearlyFullPercent();
 
-    /** Latency breakdown of host reads and writes in this node's placement groups. */
-    StageTimes groupStages();
+    /** The counters of this node's placement groups. */
+    ReplicationCounters groupCounters();
+
+    /** The physical disks of one of its devices; empty if they are unknown. */
+    List<Schemas.Disk> disks(DeviceId device);
 
     /** Whether the process has answered a heartbeat that was sent within the given time. */
     boolean hasHeartbeat(ProcessId process, Duration within);

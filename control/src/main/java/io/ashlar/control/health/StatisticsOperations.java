@@ -173,7 +173,7 @@ public final class StatisticsOperations {
         SortedMap<VolumeId, List<Long>> stages =
                 StageSums.joined(
                         local.moves().counters().stages.sample(known),
-                        local.groupStages().sample(known));
+                        local.groupCounters().stages.sample(known));
         SortedSet<VolumeId> busy = new TreeSet<>(owned.keySet());
         busy.addAll(stages.keySet());
         List<Schemas.VolumeCounts> volumes = new ArrayList<>();

@@ -18,6 +18,7 @@ import io.ashlar.metadata.hosts.MappingMode;
 import io.ashlar.metadata.hosts.MappingTarget;
 import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.model.VolumePriority;
 import io.ashlar.metadata.planning.Obstacle;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Topology;
@@ -160,6 +161,7 @@ public final class ClusterViews {
                 null,
                 null,
                 LayoutViews.classOf(node, id),
+                null,
                 null);
     }
 
@@ -184,7 +186,8 @@ public final class ClusterViews {
                                                 .count(),
                                 qosIfAny(state.qos().ofPool(pool.id())),
                                 CodingViews.of(pool.coding()),
-                                LayoutViews.of(state, pool)))
+                                LayoutViews.of(state, pool),
+                                state.qos().latencyTargets().get(pool.id())))
                 .toList();
     }
 
@@ -298,7 +301,15 @@ public final class ClusterViews {
                 ReservationViews.protector(volume.reservations().protection()),
                 null,
                 volume.traits().origin().orElse(null),
-                HexFormat.of().formatHex(Naa.of(volume.identity())));
+                HexFormat.of().formatHex(Naa.of(volume.identity())),
+                state.qos().priorities().containsKey(volume.id())
+                        ? priority(state.qos().priorityOf(volume.id()))
+                        : null);
+    }
+
+    public static Schemas.Priority priority(VolumePriority priority) {
+        return new Schemas.Priority(
+                priority.weight(), priority.reservedIops() == 0 ? null : priority.reservedIops());
     }
 
     private boolean isNoView(VolumeRecord volume) {

@@ -8,11 +8,13 @@ import io.ashlar.control.views.ClusterViews;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.model.VolumePriority;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** IOPS and bandwidth limits of volumes and pools. */
+/** The QoS limits, priorities and latency targets of volumes and pools. */
 public final class QosOperations {
     private final ControlAccess control;
 
@@ -44,6 +46,23 @@ public final class QosOperations {
     public void freePool(String name) {
         Pool pool = Lookup.pool(control.current(), name);
         control.submit(new ClusterCommand.LimitPool(pool.id(), QosLimits.NONE));
+    }
+
+    public Schemas.Priority prioritize(String name, Schemas.Priority wanted) {
+        VolumeRecord volume = Lookup.volume(control.current(), name);
+        var priority =
+                new VolumePriority(
+                        Objects.requireNonNullElse(
+                                wanted.weight(), VolumePriority.DEFAULT.weight()),
+                        orZero(wanted.reservedIops()));
+        control.submit(new VolumeCommand.PrioritizeVolume(volume.id(), priority));
+        return ClusterViews.priority(priority);
+    }
+
+    public Schemas.LatencyTarget setLatency(String name, Schemas.LatencyTarget wanted) {
+        Pool pool = Lookup.pool(control.current(), name);
+        control.submit(new ClusterCommand.SetPoolLatency(pool.id(), orZero(wanted.micros())));
+        return wanted;
     }
 
     private static QosLimits limits(Schemas.Qos wanted) {

@@ -21,6 +21,8 @@ public interface NodeClient extends Peers {
                     "/v1/local/capacity",
                     Schemas.OwnerCounts.class,
                     "/v1/local/statistics",
+                    Schemas.SlowSteps.class,
+                    "/v1/local/slowest",
                     Schemas.HostPaths.class,
                     "/v1/local/paths",
                     Schemas.JoinTokenList.class,

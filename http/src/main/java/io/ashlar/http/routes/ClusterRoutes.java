@@ -88,6 +88,10 @@ final class ClusterRoutes {
                 "PUT",
                 pool + "/qos",
                 (r, p) -> ops.qos.limitPool(p.get("pool"), r.body(Schemas.Qos.class)));
+        routes.add(
+                "PUT",
+                pool + "/latency",
+                (r, p) -> ops.qos.setLatency(p.get("pool"), r.body(Schemas.LatencyTarget.class)));
         routes.delete(pool + "/qos", (r, p) -> ops.qos.freePool(p.get("pool")));
 
         routes.numbered("/v1/jobs", r -> ops.jobs.list(), Schemas.Job::id);

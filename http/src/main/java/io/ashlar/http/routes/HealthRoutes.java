@@ -2,6 +2,7 @@ package io.ashlar.http.routes;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.control.Operations;
+import io.ashlar.control.health.SlowestOperations;
 import io.ashlar.control.health.StatisticsOperations;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
@@ -46,6 +47,13 @@ final class HealthRoutes {
         routes.get(
                 "/v1/volumes/{volume}/statistics",
                 (r, p) -> ops.statistics.volume(p.get("volume"), seconds(r)));
+        routes.get(
+                "/v1/slowest",
+                (r, p) ->
+                        ops.slowest.slowest(
+                                r.query("seconds", 1, SlowestOperations.SECONDS_MAX, 60),
+                                r.query("rows", 1, SlowestOperations.ROWS_MAX, 20)));
+        routes.get("/v1/local/slowest", (r, p) -> ops.slowest.local());
         routes.get("/v1/local/statistics", (r, p) -> ops.statistics.local());
     }
 

@@ -66,6 +66,7 @@ public final class SupportBundles {
                     "host-groups",
                     "keys",
                     "statistics",
+                    "slowest",
                     "events",
                     "audit");
 

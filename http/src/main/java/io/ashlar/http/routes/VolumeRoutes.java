@@ -56,6 +56,10 @@ final class VolumeRoutes {
                 "PUT",
                 one + "/qos",
                 (r, p) -> ops.qos.limitVolume(p.get("volume"), r.body(Schemas.Qos.class)));
+        routes.add(
+                "PUT",
+                one + "/priority",
+                (r, p) -> ops.qos.prioritize(p.get("volume"), r.body(Schemas.Priority.class)));
         routes.delete(one + "/qos", (r, p) -> ops.qos.freeVolume(p.get("volume")));
         routes.add(
                 "POST",

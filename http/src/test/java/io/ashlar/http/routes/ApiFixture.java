@@ -12,7 +12,6 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
-import io.ashlar.common.StageTimes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.WallClock;
 import io.ashlar.common.crypt.ClusterKeys;
@@ -48,6 +47,7 @@ import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.EncodedSpace;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
+import io.ashlar.replication.ReplicationCounters;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.transport.LinkStatus;
 import io.ashlar.replication.transport.Ucx;
@@ -314,8 +314,13 @@ public class ApiFixture {
         }
 
         @Override
-        public StageTimes groupStages() {
-            return new StageTimes();
+        public ReplicationCounters groupCounters() {
+            return new ReplicationCounters();
+        }
+
+        @Override
+        public List<Schemas.Disk> disks(DeviceId device) {
+            return List.of();
         }
 
         @Override

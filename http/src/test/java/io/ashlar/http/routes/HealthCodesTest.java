@@ -224,6 +224,23 @@ class HealthCodesTest extends ApiFixture {
                 yield new Problem("link/1-3", () -> ucxRefusal = Optional.empty());
             }
             case DEVICE_FAILED -> device("'failure': 'I/O error'");
+            case DISK_FAILING ->
+                    device(
+                            "'disks': [{'name': 'sda', 'status': 'FAILING', 'problem': 'it fails'}]");
+            case DISK_WORN ->
+                    device("'disks': [{'name': 'sda', 'status': 'WORN', 'problem': 'it is old'}]");
+            case DISK_HOT ->
+                    device(
+                            "'disks': [{'name': 'sda', 'status': 'OK', 'temperatureCelsius': 60, 'temperatureLimitCelsius': 60}]");
+            case SMART_REPORTS_STALE ->
+                    reports(
+                            "node/2",
+                            "{'wallMillis': %s, 'devices': [{'id': '%s', 'disks': [{'name': 'sda', 'status': 'OK', 'reportedAt': '%s'}]}]}"
+                                    .formatted(
+                                            System.currentTimeMillis(),
+                                            new UUID(2, 2),
+                                            Instant.ofEpochMilli(System.currentTimeMillis())
+                                                    .minus(Duration.ofHours(3))));
             case DEVICE_FULL -> device("'writable': false, 'nearlyFull': true");
             case DEVICE_NEARLY_FULL -> device("'writable': true, 'nearlyFull': true");
             case SCRUB_OVERDUE -> {

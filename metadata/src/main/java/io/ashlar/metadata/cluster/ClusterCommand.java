@@ -268,6 +268,9 @@ public sealed interface ClusterCommand extends Command {
     /** Sets the combined QoS limits of all volumes of a pool. */
     record LimitPool(int pool, QosLimits limits) implements ClusterCommand {}
 
+    /** Sets the latency above which a pool's volumes are throttled by weight; 0 for none. */
+    record SetPoolLatency(int pool, long micros) implements ClusterCommand, Version3 {}
+
     /** Gives a node a free range of NVMe controller ids, unless it has one. */
     record ClaimControllerRange(NodeId node) implements ClusterCommand {}
 

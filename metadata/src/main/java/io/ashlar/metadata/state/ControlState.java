@@ -24,6 +24,7 @@ import io.ashlar.metadata.mirrors.MirrorBook;
 import io.ashlar.metadata.model.MapByVolume;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.model.VolumePriority;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.volumes.ImportBook;
@@ -326,7 +327,7 @@ public record ControlState(
         Draft next = new Draft(this);
         next.pools = Collections.unmodifiableSortedMap(left);
         next.placementGroups = Collections.unmodifiableSortedMap(groups);
-        next.qos = qos.withPool(pool, QosLimits.NONE);
+        next.qos = qos.withPool(pool, QosLimits.NONE).withLatencyTarget(pool, 0);
         return next.done();
     }
 
@@ -372,7 +373,7 @@ public record ControlState(
      */
     public ControlState withoutSettingsOf(VolumeId volume) {
         Draft next = new Draft(this);
-        next.qos = qos.with(volume, QosLimits.NONE);
+        next.qos = qos.with(volume, QosLimits.NONE).with(volume, VolumePriority.DEFAULT);
         next.schedules = schedulesWithout(volume);
         next.backups = backups.without(volume);
         return next.done();

@@ -97,7 +97,11 @@ public final class ProjectView {
                 retained(state.nqns(), (_, host) -> isOwnHost(host)),
                 mappings(),
                 hostGroups(),
-                new QosSettings(state.qos().pools(), ofOwnVolumes(state.qos().volumes())),
+                new QosSettings(
+                        state.qos().pools(),
+                        ofOwnVolumes(state.qos().volumes()),
+                        state.qos().latencyTargets(),
+                        ofOwnVolumes(state.qos().priorities())),
                 schedules(),
                 state.settings(),
                 new JobBoard(

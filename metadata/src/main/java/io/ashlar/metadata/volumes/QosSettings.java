@@ -3,20 +3,32 @@ package io.ashlar.metadata.volumes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.model.VolumePriority;
 import java.util.Collections;
 import java.util.SortedMap;
 
 /**
- * The limits of all volumes and pools that have any. Immutable.
+ * The QoS settings of all volumes and pools that have any. Immutable.
  *
- * @param pools by id
- * @param volumes by id
+ * @param pools their limits, by id
+ * @param volumes their limits, by id
+ * @param latencyTargets of pools, in microseconds
+ * @param priorities those that are not the default
  */
 public record QosSettings(
-        SortedMap<Integer, QosLimits> pools, SortedMap<VolumeId, QosLimits> volumes) {
+        SortedMap<Integer, QosLimits> pools,
+        SortedMap<VolumeId, QosLimits> volumes,
+        SortedMap<Integer, Long> latencyTargets,
+        SortedMap<VolumeId, VolumePriority> priorities) {
     /** Nothing is limited. */
     public static final QosSettings EMPTY =
             new QosSettings(Collections.emptySortedMap(), Collections.emptySortedMap());
+
+    /** Only limits. */
+    public QosSettings(
+            SortedMap<Integer, QosLimits> pools, SortedMap<VolumeId, QosLimits> volumes) {
+        this(pools, volumes, Collections.emptySortedMap(), Collections.emptySortedMap());
+    }
 
     public QosLimits ofPool(int pool) {
         return pools.getOrDefault(pool, QosLimits.NONE);
@@ -26,19 +38,43 @@ public record QosSettings(
         return volumes.getOrDefault(volume, QosLimits.NONE);
     }
 
+    /** In microseconds; 0 if the pool has none. */
+    public long latencyTarget(int pool) {
+        return latencyTargets.getOrDefault(pool, 0L);
+    }
+
+    public VolumePriority priorityOf(VolumeId volume) {
+        return priorities.getOrDefault(volume, VolumePriority.DEFAULT);
+    }
+
     public QosSettings withPool(int pool, QosLimits limits) {
-        return new QosSettings(with(pools, pool, limits), volumes);
+        return new QosSettings(
+                with(pools, pool, limits, limits.isNone()), volumes, latencyTargets, priorities);
     }
 
     public QosSettings with(VolumeId volume, QosLimits limits) {
-        return new QosSettings(pools, with(volumes, volume, limits));
+        return new QosSettings(
+                pools, with(volumes, volume, limits, limits.isNone()), latencyTargets, priorities);
     }
 
-    private static <K> SortedMap<K, QosLimits> with(
-            SortedMap<K, QosLimits> map, K key, QosLimits limits) {
-        if (map.getOrDefault(key, QosLimits.NONE).equals(limits)) {
-            return map;
+    public QosSettings withLatencyTarget(int pool, long micros) {
+        return new QosSettings(
+                pools, volumes, with(latencyTargets, pool, micros, micros == 0), priorities);
+    }
+
+    public QosSettings with(VolumeId volume, VolumePriority priority) {
+        return new QosSettings(
+                pools,
+                volumes,
+                latencyTargets,
+                with(priorities, volume, priority, priority.equals(VolumePriority.DEFAULT)));
+    }
+
+    private static <K, V> SortedMap<K, V> with(
+            SortedMap<K, V> map, K key, V value, boolean isDefault) {
+        if (isDefault) {
+            return map.containsKey(key) ? SortedMaps.without(map, key) : map;
         }
-        return limits.isNone() ? SortedMaps.without(map, key) : SortedMaps.with(map, key, limits);
+        return value.equals(map.get(key)) ? map : SortedMaps.with(map, key, value);
     }
 }

@@ -8,6 +8,7 @@ import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.model.VolumePriority;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -263,6 +264,13 @@ public sealed interface VolumeCommand extends Command {
 
     /** Sets a volume's QoS limits; {@link QosLimits#NONE} removes them. */
     record LimitVolume(VolumeId volume, QosLimits limits) implements VolumeCommand {}
+
+    /**
+     * Sets a volume's priority. Any but the default gives its pool a latency target, if it has
+     * none.
+     */
+    record PrioritizeVolume(VolumeId volume, VolumePriority priority)
+            implements VolumeCommand, Version3 {}
 
     /** Makes a registered process the owner, at {@code accessEpoch + 1}. */
     record TakeOwnership(VolumeId volume, long expectedAccessEpoch, ProcessId owner)

@@ -154,6 +154,10 @@ public final class ProtoCommandCodec {
                     message.setCreatePoolWithLayout(ProtoLayoutCodec.toMessage(create, layout));
             case ClusterCommand.SetLayout(var replicas, var layout) ->
                     message.setSetLayout(ProtoLayoutCodec.toMessage(replicas, layout));
+            case VolumeCommand.PrioritizeVolume(var volume, var priority) ->
+                    message.setPrioritizeVolume(ProtoVolumeCodec.toMessage(volume, priority));
+            case ClusterCommand.SetPoolLatency(int pool, long micros) ->
+                    message.getSetPoolLatencyBuilder().setPool(pool).setMicros(micros);
             case ClusterCommand.PreferSite(var site) -> message.setPreferSite(site);
             case LockCommand c -> ProtoLockCodec.write(message, c);
             case SnapshotCommand.SetSchedule c ->
@@ -273,6 +277,11 @@ public final class ProtoCommandCodec {
             case CREATE_POOL_WITH_LAYOUT ->
                     ProtoLayoutCodec.readCreation(message.getCreatePoolWithLayout());
             case SET_LAYOUT -> ProtoLayoutCodec.readChange(message.getSetLayout());
+            case PRIORITIZE_VOLUME -> ProtoVolumeCodec.read(message.getPrioritizeVolume());
+            case SET_POOL_LATENCY ->
+                    new ClusterCommand.SetPoolLatency(
+                            message.getSetPoolLatency().getPool(),
+                            message.getSetPoolLatency().getMicros());
             case PREFER_SITE -> new ClusterCommand.PreferSite(message.getPreferSite());
             case LOCK_SNAPSHOT,
                     TAKE_LOCKED,

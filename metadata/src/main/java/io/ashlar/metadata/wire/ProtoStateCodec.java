@@ -56,6 +56,7 @@ public final class ProtoStateCodec {
         ProtoMirrorCodec.write(message, state.mirrors());
         message.addAllPoolCodings(ProtoCodingCodec.codings(state));
         ProtoLayoutCodec.write(message, state);
+        ProtoVolumeCodec.writePriorities(message, state.qos());
         ProtoLockCodec.write(message, state);
         ProtoEventCodec.write(message, state);
         if (state.access().sso().isPresent()) {
@@ -91,6 +92,7 @@ public final class ProtoStateCodec {
         state = ProtoDeviceCodec.withDrainingDevices(state, message.getDrainingDevicesList());
         state = ProtoPortalCodec.withRdmaPortals(state, message.getRdmaPortalsList());
         state = ProtoLayoutCodec.read(message, state);
+        state = state.withQos(ProtoVolumeCodec.withPriorities(state.qos(), message));
         state = ProtoEventCodec.read(message, ProtoLockCodec.read(message, state));
         state = state.withAccess(state.access().withSso(ProtoSsoCodec.read(message.getSso())));
         return ProtoCodingCodec.withCodings(state, message.getPoolCodingsList());

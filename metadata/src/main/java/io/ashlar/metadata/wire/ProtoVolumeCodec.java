@@ -7,8 +7,10 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.VolumePriority;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.volumes.QosSettings;
 import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeLayers;
@@ -25,7 +27,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** The messages of {@code control.proto} about clones, labels, spans and deferred deletion. */
+/**
+ * The messages of {@code control.proto} about clones, labels, spans, priorities and deferred
+ * deletion.
+ */
 final class ProtoVolumeCodec {
     private ProtoVolumeCodec() {}
 
@@ -205,5 +210,39 @@ final class ProtoVolumeCodec {
 
     static UUID uuid(Proto.Uuid message) {
         return new UUID(message.getHigh(), message.getLow());
+    }
+
+    static Proto.VolumePriority toMessage(VolumeId volume, VolumePriority priority) {
+        return Proto.VolumePriority.newBuilder()
+                .setVolume(volume.value())
+                .setWeight(priority.weight())
+                .setReservedIops(priority.reservedIops())
+                .build();
+    }
+
+    static VolumeCommand.PrioritizeVolume read(Proto.VolumePriority message) {
+        return new VolumeCommand.PrioritizeVolume(
+                new VolumeId(message.getVolume()),
+                new VolumePriority(message.getWeight(), message.getReservedIops()));
+    }
+
+    static void writePriorities(Proto.State.Builder message, QosSettings qos) {
+        qos.priorities()
+                .forEach((volume, priority) ->
+                        message.addVolumePriorities(toMessage(volume, priority)));
+        qos.latencyTargets()
+                .forEach((pool, micros) ->
+                        message.addPoolLatenciesBuilder().setPool(pool).setMicros(micros));
+    }
+
+    static QosSettings withPriorities(QosSettings qos, Proto.State message) {
+        for (Proto.VolumePriority entry : message.getVolumePrioritiesList()) {
+            VolumeCommand.PrioritizeVolume read = read(entry);
+            qos = qos.with(read.volume(), read.priority());
+        }
+        for (Proto.PoolLatency entry : message.getPoolLatenciesList()) {
+            qos = qos.withLatencyTarget(entry.getPool(), entry.getMicros());
+        }
+        return qos;
     }
 }

@@ -12,9 +12,11 @@ import static io.ashlar.metadata.model.Outcome.Reason.FORBIDDEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.model.VolumePriority;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
@@ -83,6 +85,24 @@ class SettingRulesTest {
         cluster.applied(limit(QosLimits.NONE));
         cluster.applied(acme(limit(new QosLimits(5000, 0, 0))));
         cluster.applied(acme(limit(QosLimits.NONE)));
+    }
+
+    @Test
+    void aProjectChangesNoPriorityAndNoLatencyTarget() {
+        var high = new VolumePriority(1000, 5000);
+        cluster.rejected(FORBIDDEN, acme(new VolumeCommand.PrioritizeVolume(volume, high)));
+        cluster.applied(new VolumeCommand.PrioritizeVolume(volume, new VolumePriority(10, 0)));
+        int pool = cluster.state().volume(volume).pool();
+        assertThat(cluster.state().qos().latencyTarget(pool)).isPositive();
+        cluster.rejected(
+                FORBIDDEN,
+                acme(new VolumeCommand.PrioritizeVolume(volume, VolumePriority.DEFAULT)));
+        cluster.rejected(FORBIDDEN, acme(new ClusterCommand.SetPoolLatency(pool, 0)));
+
+        VolumeId other = tenants.created(acme(volume("other", GIB)));
+        cluster.applied(new VolumeCommand.PrioritizeVolume(other, high));
+        cluster.applied(acme(new VolumeCommand.DeleteVolume(other, 1)));
+        assertThat(cluster.state().qos().priorities()).containsOnlyKeys(volume);
     }
 
     @Test

@@ -33,6 +33,7 @@ import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.model.VolumePriority;
 import io.ashlar.metadata.projects.ProjectAmounts;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -194,6 +195,9 @@ class ProtoCodecTest {
                     new ClusterCommand.SetLayout(new ClusterCommand.SetReplicas(1, 4, 2), LAYOUT),
                     new ClusterCommand.PreferSite("a"),
                     new ClusterCommand.PreferSite(""),
+                    new VolumeCommand.PrioritizeVolume(
+                            new VolumeId(1), new VolumePriority(300, 2000)),
+                    new ClusterCommand.SetPoolLatency(1, 2500),
                     new HostCommand.SetHostSite("host", "a"));
 
     private static final List<Command> LOCK_SAMPLES =

@@ -59,6 +59,7 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.model.VolumePriority;
 import io.ashlar.metadata.projects.ProjectAmounts;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.projects.SettingOwners;
@@ -721,6 +722,10 @@ final class SnapshotHistory {
                                 .withChannels(new TreeMap<>(Map.of(CHANNEL.name(), CHANNEL))))
                 .withSchedules(SortedMaps.with(state.schedules(), LOCKING.name(), LOCKING))
                 .withAccess(state.access().withSso(Optional.of(SSO)))
+                .withQos(
+                        state.qos()
+                                .with(volume, new VolumePriority(300, 2000))
+                                .withLatencyTarget(1, 2500))
                 .withLocks(
                         LockBook.EMPTY
                                 .withClock(1000)

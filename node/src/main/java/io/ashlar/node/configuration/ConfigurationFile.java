@@ -192,7 +192,8 @@ public final class ConfigurationFile {
                 top.has("nbdPort")
                         ? OptionalInt.of(top.integer("nbdPort", 1, 0xFFFF))
                         : OptionalInt.empty(),
-                NodeLayout.read(top, isWitness, dataDirectories, path(file)));
+                NodeLayout.read(top, isWitness, dataDirectories, path(file)),
+                SmartSettings.read(top, path(file)));
     }
 
     private static QueuePolicy queuePolicy(String text) {

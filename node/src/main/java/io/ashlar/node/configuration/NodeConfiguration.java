@@ -39,6 +39,7 @@ import java.util.UUID;
  * @param warmUp the longest warm-up; zero for none
  * @param nbdPort on the address of the API; empty if the node exports no snapshots
  * @param layout its role, its site and its disks' classes
+ * @param smart where the disks' SMART reports are, and whether they start drains
  */
 public record NodeConfiguration(
         Path file,
@@ -60,7 +61,8 @@ public record NodeConfiguration(
         int eventLoops,
         Duration warmUp,
         OptionalInt nbdPort,
-        NodeLayout layout) {
+        NodeLayout layout,
+        SmartSettings smart) {
     /**
      * A file in the metadata directory that stands for {@code bootstrap: true} until the cluster
      * exists. It is lost with that directory, so a voter that lost its log cannot bootstrap again.

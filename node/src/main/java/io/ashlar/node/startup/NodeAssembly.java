@@ -13,7 +13,6 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Reason;
 import io.ashlar.common.Shard;
-import io.ashlar.common.StageTimes;
 import io.ashlar.control.Operations;
 import io.ashlar.control.backups.BackupScheduler;
 import io.ashlar.control.backups.BackupWorkers;
@@ -79,9 +78,12 @@ import io.ashlar.node.services.ScrubProgress;
 import io.ashlar.node.services.SocketBuffers;
 import io.ashlar.node.services.StallDetector;
 import io.ashlar.node.services.StallWatchdog;
+import io.ashlar.node.smart.DiskMonitor;
+import io.ashlar.node.smart.FailingDiskDrain;
 import io.ashlar.node.warmup.WarmUp;
 import io.ashlar.nvme.NvmeTarget;
 import io.ashlar.replication.EncodedSpace;
+import io.ashlar.replication.ReplicationCounters;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.replication.transport.EventLoopShard;
@@ -401,6 +403,13 @@ public final class NodeAssembly implements AutoCloseable {
         UsageRecorder usage =
                 new UsageRecorder(configuration.metadataDirectory(), devices::working, env::millis);
         run(usage.task());
+        var disks =
+                new DiskMonitor(
+                        configuration.smart(),
+                        configuration.metadataDirectory(),
+                        devices::all,
+                        new FailingDiskDrain(self.node(), new ControlAccess(metadata, env)));
+        run(disks.task());
         RebuildMeter rebuilds =
                 new RebuildMeter(
                         self.node(),
@@ -433,6 +442,7 @@ public final class NodeAssembly implements AutoCloseable {
                         metrics,
                         new ImportHost(
                                 volumes.service(), clock, controlShard, groups::areHostsWaiting),
+                        disks,
                         health),
                 metadata,
                 security.map(part -> part.api(metadata)),
@@ -690,6 +700,7 @@ public final class NodeAssembly implements AutoCloseable {
             RebuildMeter rebuilds,
             Metrics registry,
             ImportWriter importWriter,
+            DiskMonitor diskMonitor,
             LocalHealth health)
             implements LocalNode {
         @Override
@@ -788,8 +799,13 @@ public final class NodeAssembly implements AutoCloseable {
         }
 
         @Override
-        public StageTimes groupStages() {
-            return groups.counters().stages;
+        public ReplicationCounters groupCounters() {
+            return groups.counters();
+        }
+
+        @Override
+        public List<Schemas.Disk> disks(DeviceId device) {
+            return diskMonitor.disks(device);
         }
 
         @Override

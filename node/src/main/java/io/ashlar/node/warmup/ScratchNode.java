@@ -16,6 +16,7 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.NodeLayout;
 import io.ashlar.node.configuration.Security;
+import io.ashlar.node.configuration.SmartSettings;
 import io.ashlar.node.datapath.DataPath;
 import io.ashlar.node.devices.DeviceSet;
 import io.ashlar.node.identity.NodeDirectory;
@@ -117,7 +118,8 @@ final class ScratchNode implements AutoCloseable {
                 Math.min(real.eventLoops(), LOOPS_MAX),
                 Duration.ZERO,
                 OptionalInt.empty(),
-                NodeLayout.NONE);
+                NodeLayout.NONE,
+                SmartSettings.DEFAULT);
     }
 
     /** Creates the directories and credentials of a new node. */

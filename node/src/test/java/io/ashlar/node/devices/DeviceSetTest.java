@@ -19,6 +19,7 @@ import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.NodeLayout;
 import io.ashlar.node.configuration.Security;
+import io.ashlar.node.configuration.SmartSettings;
 import io.ashlar.node.exit.OperatorException;
 import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.testsupport.Fixtures;
@@ -87,7 +88,8 @@ class DeviceSetTest {
                 1,
                 Duration.ZERO,
                 OptionalInt.empty(),
-                layout);
+                layout,
+                SmartSettings.DEFAULT);
     }
 
     @AfterEach

@@ -18,6 +18,7 @@ import io.ashlar.node.QueueShard;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.NodeLayout;
 import io.ashlar.node.configuration.Security;
+import io.ashlar.node.configuration.SmartSettings;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.Fixtures;
 import java.nio.file.Path;
@@ -60,7 +61,8 @@ class FoundingTest {
                 1,
                 Duration.ZERO,
                 OptionalInt.empty(),
-                NodeLayout.NONE);
+                NodeLayout.NONE,
+                SmartSettings.DEFAULT);
     }
 
     private void start(int voters) {

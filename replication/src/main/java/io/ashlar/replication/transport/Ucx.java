@@ -68,7 +68,7 @@ public final class Ucx implements AutoCloseable {
     static Ucx open(boolean usesSharedMemory, Optional<String> device, String host) {
         Check.argument(usesSharedMemory || device.isPresent(), "no medium");
         if (!EventLoops.EPOLL) {
-            throw new Unavailable("UCX needs Netty's epoll library; use Linux on x86-64");
+            throw new Unavailable("UCX needs Netty's epoll library; use Linux on x86-64 or ARM64");
         }
         device.ifPresent(Ucx::checkDevice);
         UcxLibrary.load(device.isPresent());

@@ -6,7 +6,6 @@ import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
-import io.ashlar.common.StageTimes;
 import io.ashlar.control.core.Growth;
 import io.ashlar.control.core.ImportWriter;
 import io.ashlar.control.core.LocalDevice;
@@ -14,6 +13,7 @@ import io.ashlar.control.core.LocalKeys;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.replication.EncodedSpace;
+import io.ashlar.replication.ReplicationCounters;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.replication.transport.LinkStatus;
@@ -178,7 +178,12 @@ record SimLocalNode(
     }
 
     @Override
-    public StageTimes groupStages() {
+    public List<Schemas.Disk> disks(DeviceId device) {
+        return List.of();
+    }
+
+    @Override
+    public ReplicationCounters groupCounters() {
         throw notSimulated();
     }
 

@@ -9,6 +9,8 @@ import io.ashlar.common.reservation.LegacyReservation;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationTable;
+import io.ashlar.common.trace.SlowLog;
+import io.ashlar.common.trace.Steps;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -147,10 +149,19 @@ final class AssociationPort implements Association {
 
     void onAnswered(PendingCommand command, IoResult result) {
         comparisons.onAnswered(command, result);
+        long now = context.clock().nanos();
+        long nanos = now - command.receivedNanos;
+        SlowLog<Steps.AtIngress> log = context.counters().slowCommands;
+        if (log.isSlow(command.hostDataNanos + nanos, now)) {
+            log.add(
+                    command.step(context.post().self(), result),
+                    command.hostDataNanos + nanos,
+                    now);
+        }
         boolean isRead = command.request instanceof IoRequest.Read;
         if (result instanceof IoResult.Done
                 && (isRead || command.request instanceof IoRequest.Write)) {
-            long nanos = context.clock().nanos() - command.receivedNanos;
+
             context.counters().stages.add(command.volume(), isRead, Span.INGRESS, nanos);
         }
         for (ConnectionPort connection : connections) {

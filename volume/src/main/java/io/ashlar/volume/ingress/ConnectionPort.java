@@ -39,6 +39,9 @@ final class ConnectionPort implements HostConnection {
     private boolean isPinging;
     private boolean isClosed;
 
+    /** Of the write that is submitted next. */
+    private long hostDataNanos;
+
     ConnectionPort(Ingresses ingresses, ShardConnections home, long number, ConnectionProof proof) {
         this.ingresses = ingresses;
         this.context = ingresses.context();
@@ -86,7 +89,8 @@ final class ConnectionPort implements HostConnection {
 
     @Override
     public void awaited(VolumeId volume, long sinceNanos) {
-        context.counters().stages.add(volume, false, Span.HOST_DATA, nanos() - sinceNanos);
+        hostDataNanos = nanos() - sinceNanos;
+        context.counters().stages.add(volume, false, Span.HOST_DATA, hostDataNanos);
     }
 
     @Override
@@ -131,6 +135,8 @@ final class ConnectionPort implements HostConnection {
                         answersPings(),
                         nanos(),
                         done);
+        command.hostDataNanos = hostDataNanos;
+        hostDataNanos = 0;
         RoundTrip retry =
                 command.writeRange == null
                         ? null

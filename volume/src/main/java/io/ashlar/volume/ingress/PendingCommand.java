@@ -1,9 +1,11 @@
 package io.ashlar.volume.ingress;
 
 import io.ashlar.common.LogMarkers;
+import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.PieceSums;
+import io.ashlar.common.trace.Steps;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
@@ -78,6 +80,9 @@ final class PendingCommand {
 
     private boolean isAnswered;
 
+    /** How long its data took to arrive, before {@link #receivedNanos}. */
+    long hostDataNanos;
+
     PendingCommand(
             ConnectionState connection,
             long number,
@@ -115,6 +120,43 @@ final class PendingCommand {
             connection.port.onAnswered(this, result);
             done.accept(result);
         }
+    }
+
+    /** Describes it for the log of slow commands. */
+    Steps.AtIngress step(ProcessId ingress, IoResult result) {
+        record Access(String operation, long offset, long bytes) {}
+        Access access =
+                switch (request) {
+                    case IoRequest.Read read -> new Access("read", read.offset(), read.length());
+                    case IoRequest.Write write ->
+                            new Access("write", write.offset(), write.data().length());
+                    case IoRequest.OrWrite or ->
+                            new Access("or-write", or.offset(), or.data().length());
+                    case IoRequest.CompareAndWrite compare ->
+                            new Access(
+                                    "compare-and-write", compare.offset(), compare.data().length());
+                    case IoRequest.Zero zero ->
+                            new Access(
+                                    zero.deallocate() ? "trim" : "zero",
+                                    zero.offset(),
+                                    zero.length());
+                    case IoRequest.WriteCopy copy ->
+                            new Access("copy", copy.offset(), copy.length());
+                    case IoRequest.Settle settle -> new Access("settle", settle.offset(), 0);
+                    case IoRequest.TakeCopyPoint _ -> new Access("copy-point", 0, 0);
+                    case IoRequest.Format _ -> new Access("format", 0, 0);
+                    case IoRequest.Flush _ -> new Access("flush", 0, 0);
+                    case IoRequest.ChangeReservations _ -> new Access("reservation", 0, 0);
+                };
+        return new Steps.AtIngress(
+                new Steps.CommandKey(ingress, association().number, number),
+                association().id.host(),
+                volume(),
+                access.operation(),
+                access.offset(),
+                access.bytes(),
+                hostDataNanos,
+                result instanceof IoResult.Failed(IoError error) ? error.name() : null);
     }
 
     private IoResult outcome(IoRequest.CompareAndWrite compare) {

@@ -3,11 +3,14 @@ package io.ashlar.volume.owner;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.StageTimes;
 import io.ashlar.common.StageTimes.Span;
+import io.ashlar.common.trace.SlowLog;
+import io.ashlar.common.trace.Steps;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.owner.parts.OwnedPart;
 import io.ashlar.volume.statistics.IoKind;
 import io.ashlar.volume.statistics.IoStatistics;
 import io.ashlar.volume.statistics.VolumeCounters.Refusal;
+import io.ashlar.volume.wire.Action;
 import io.ashlar.volume.wire.ToIngress;
 
 /**
@@ -78,8 +81,10 @@ final class Answers {
     /** Sends a part's result to its ingress. */
     void answer(OwnedPart part, ToIngress answer) {
         forget(part);
+        long now = context.clock().nanos();
+        noteIfSlow(part, now);
         if (answer instanceof ToIngress.PartDone) {
-            count(part);
+            count(part, now);
         } else if (answer instanceof ToIngress.PartFailed(_, _, IoError error)
                 && (error == IoError.UNRECOVERED_READ || error == IoError.WRITE_FAULT)) {
             statistics.onError(part.kind());
@@ -88,10 +93,29 @@ final class Answers {
         context.bytes().remove(part);
     }
 
-    private void count(OwnedPart part) {
+    private void noteIfSlow(OwnedPart part, long now) {
+        SlowLog<Steps.AtOwner> log = context.counters().slowParts;
+        long nanos = now - part.nanos;
+        if (log.isSlow(nanos, now)) {
+            boolean isFlush = part.message.action() instanceof Action.Flush;
+            log.add(
+                    new Steps.AtOwner(
+                            new Steps.CommandKey(
+                                    part.from, part.message.association(), part.message.command()),
+                            new Steps.RequestKey(
+                                    volume.id,
+                                    part.chunk(),
+                                    part.firstBlock(),
+                                    part.kind() == IoKind.READ),
+                            part.issuedNanos != 0 ? now - part.issuedNanos : isFlush ? nanos : 0),
+                    nanos,
+                    now);
+        }
+    }
+
+    private void count(OwnedPart part, long now) {
         IoKind kind = part.kind();
         statistics.onData(kind, part.hostBytes());
-        long now = context.clock().nanos();
         if (part.isCommand()) {
             statistics.onCommand(kind, now - part.nanos);
         }

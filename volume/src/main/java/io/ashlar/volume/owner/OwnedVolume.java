@@ -305,6 +305,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
 
     @Override
     public void onDecided(OwnedPart part, ToIngress answer) {
+        entrance.onDecided(part);
         answers.answer(part, answer);
         if (isServing()) {
             flushes.answerReady();

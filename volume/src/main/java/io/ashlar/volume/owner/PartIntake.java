@@ -85,8 +85,15 @@ final class PartIntake implements Admission.Gate {
     /** Applies the QoS limits of the current view. Returns whether they changed. */
     boolean readLimits() {
         QosSettings qos = context.metadata().state().qos();
-        return turns.set(
-                qos.of(volume.id), qos.ofPool(volume.record().pool()), context.clock().nanos());
+        int pool = volume.record().pool();
+        long now = context.clock().nanos();
+        boolean hasOtherLimits = turns.set(qos.of(volume.id), qos.ofPool(pool), now);
+        return turns.setPriority(qos.priorityOf(volume.id), qos.latencyTarget(pool), now)
+                || hasOtherLimits;
+    }
+
+    void onDecided(OwnedPart part) {
+        turns.onDecided(part);
     }
 
     void onPart(ProcessId from, ToOwner.Part message) {

@@ -52,6 +52,7 @@ import io.ashlar.volume.ingress.order.TicketBook;
 import io.ashlar.volume.owner.IssuedTicks;
 import io.ashlar.volume.owner.Owner;
 import io.ashlar.volume.owner.parts.OwnedBytes;
+import io.ashlar.volume.owner.qos.LatencyControl;
 import io.ashlar.volume.owner.qos.PoolQuotas;
 import io.ashlar.volume.owner.qos.PoolShares;
 import io.ashlar.volume.paths.ChangeWatch;
@@ -66,6 +67,7 @@ import io.ashlar.volume.statistics.IoSample;
 import io.ashlar.volume.statistics.VolumeCounters;
 import io.ashlar.volume.statistics.VolumeStatistics;
 import io.ashlar.volume.wire.PoolDemand;
+import io.ashlar.volume.wire.PoolLoad;
 import io.ashlar.volume.wire.Post;
 import io.ashlar.volume.wire.Ticket;
 import io.ashlar.volume.wire.ToIngress;
@@ -120,6 +122,7 @@ public final class VolumeNode {
     private final IssuedTicks ticks;
     private final TicketBook tickets;
     private final PoolShares shares;
+    private final LatencyControl latencies;
     private final Ingresses ingresses;
     private final Liveness liveness;
     private final SpaceWatch spaceWatch;
@@ -220,6 +223,7 @@ public final class VolumeNode {
         this.liveness = new Liveness(self, clock, settings.pathSilenceMax().toNanos());
         PoolQuotas quotas = new PoolQuotas();
         this.shares = new PoolShares(clock, quotas, settings.ticketInterval().toNanos());
+        this.latencies = new LatencyControl(clock, quotas, settings.ticketInterval().toNanos());
         OwnedBytes ownedBytes = new OwnedBytes(settings.ownedBytesMax(), transport);
         NodeLoad load = new NodeLoad(settings);
         for (int i = 0; i < shards.size(); i++) {
@@ -356,9 +360,11 @@ public final class VolumeNode {
         Ticket ticket = new Ticket(ticks.current());
         ControlState view = metadata.state();
         List<PoolDemand> demands = shares.update();
+        List<PoolLoad> loads = latencies.update(view);
         if (!isIsolated.getAsBoolean()) {
             sendToOthers(ticket, view);
             demands.forEach(demand -> sendToOthers(demand, view));
+            loads.forEach(load -> sendToOthers(load, view));
         }
         tickets.onTicket(self, ticket.tick());
         liveness.refresh(view);
@@ -409,6 +415,7 @@ public final class VolumeNode {
                 liveness.onHeard(from);
                 tickets.onTicket(from, ticket.tick());
             }
+            case PoolLoad load -> latencies.onLoad(from.node(), load);
             case PoolDemand demand -> shares.onDemand(from.node(), demand);
             default -> LOG.warn("{} sent a {} to volumes", from, message.getClass());
         }

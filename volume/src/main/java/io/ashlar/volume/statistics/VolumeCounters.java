@@ -2,6 +2,8 @@ package io.ashlar.volume.statistics;
 
 import io.ashlar.common.StageTimes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.trace.SlowLog;
+import io.ashlar.common.trace.Steps;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,6 +29,12 @@ public final class VolumeCounters {
 
     /** Time that host reads and writes spent in the stages outside the placement groups. */
     public final StageTimes stages = new StageTimes();
+
+    /** The slowest recent commands that this node received from hosts. */
+    public final SlowLog<Steps.AtIngress> slowCommands = new SlowLog<>(Steps.COMMANDS);
+
+    /** The slowest recent parts of the volumes that this node owns. */
+    public final SlowLog<Steps.AtOwner> slowParts = new SlowLog<>(Steps.PARTS);
 
     /** Parts of commands that were admitted. */
     public final LongAdder admitted = new LongAdder();

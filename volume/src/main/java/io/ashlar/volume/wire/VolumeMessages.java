@@ -65,6 +65,7 @@ public final class VolumeMessages {
                     case Transfer.State.TYPE -> Transfer.State.decode(body);
                     case Transfer.Taken.TYPE -> Transfer.Taken.decode(body);
                     case Ticket.TYPE -> Ticket.decode(body);
+                    case PoolLoad.TYPE -> PoolLoad.decode(body);
                     case PoolDemand.TYPE -> PoolDemand.decode(body);
                     default ->
                             throw new WireFormatException(

@@ -151,7 +151,16 @@ class VolumeMessagesPropertyTest {
     }
 
     private PeerMessage message() {
-        return switch (random.nextInt(23)) {
+        return switch (random.nextInt(24)) {
+            case 23 ->
+                    new PoolLoad(
+                            random.nextInt(),
+                            3,
+                            400,
+                            new PoolLoad.Latencies(3, random.nextLong()),
+                            new PoolLoad.Latencies(1, 7),
+                            random.nextDouble(),
+                            random.nextDouble());
             case 22 -> new ToOwner.Count(random.nextLong(), volume());
             case 21 ->
                     new ToIngress.Counted(

@@ -49,6 +49,7 @@ public final class ClusterRules {
                     keepingLayouts(step, NodeRules.drainDevice(step, c));
             case ClusterCommand.SetRdmaPortals c -> NodeRules.setRdmaPortals(step, c);
             case ClusterCommand.RetargetGroup c -> PoolRules.retarget(step, c);
+            case ClusterCommand.SetPoolLatency c -> QosRules.setLatency(step, c);
             case ClusterCommand.LimitPool c -> QosRules.limitPool(step, c);
             case ClusterCommand.ClaimControllerRange c -> NodeRules.claimControllerRange(step, c);
             case ClusterCommand.ReleaseVolumes c -> RecoveryRules.release(step, c);

@@ -39,7 +39,7 @@ final class ProjectScope {
         if (trial.outcome() instanceof Outcome.Rejected rejected) {
             return step.rejected(rejected.reason(), rejected.message());
         }
-        if (!isConfined(view, trial.state())) {
+        if (!isConfined(view, trial.state()) || changesPriority(view, trial.state())) {
             return forbidden(step);
         }
         SortedSet<String> newHosts = new TreeSet<>(trial.state().hosts().keySet());
@@ -81,6 +81,12 @@ final class ProjectScope {
                 .filter(name -> !before.containsKey(name));
     }
 
+    /** A priority takes disk time from other projects. Only its volume's deletion may end it. */
+    private static boolean changesPriority(ControlState before, ControlState after) {
+        return SortedMaps.changedKeys(before.qos().priorities(), after.qos().priorities()).stream()
+                .anyMatch(after.volumes()::containsKey);
+    }
+
     /** Whether nothing has changed but the project's own objects. */
     private static boolean isConfined(ControlState before, ControlState after) {
         return clusterParts(before).equals(clusterParts(after))
@@ -98,6 +104,7 @@ final class ProjectScope {
                 state.pools(),
                 state.placementGroups(),
                 state.qos().pools(),
+                state.qos().latencyTargets(),
                 state.settings(),
                 state.sites().preferred(),
                 state.locks().clockMillis(),

@@ -57,6 +57,7 @@ public final class VolumeRules {
             case VolumeCommand.RestoreVolume c -> TrashRules.restore(step, c);
             case VolumeCommand.PurgeVolume c -> TrashRules.purge(step, c);
             case VolumeCommand.AgeTrash c -> TrashRules.age(step, c);
+            case VolumeCommand.PrioritizeVolume c -> QosRules.prioritize(step, c);
             case VolumeCommand.LimitVolume c -> QosRules.limitVolume(step, c);
             case VolumeCommand.TakeOwnership c -> takeOwnership(step, c);
             case VolumeCommand.MoveOwnership c -> moveOwnership(step, c);

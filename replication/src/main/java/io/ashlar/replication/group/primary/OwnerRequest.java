@@ -37,6 +37,9 @@ final class OwnerRequest {
     /** Whether a read ignores the layer map, after an attempt by it has failed. */
     boolean readsAllLayers;
 
+    /** The time that a read has spent at the device. */
+    long readNanos;
+
     /** Set on admission. */
     BlockCipher cipher = BlockCipher.NONE;
 

@@ -8,8 +8,6 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.StageTimes;
-import io.ashlar.common.StageTimes.Span;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.CompareMark;
 import io.ashlar.common.data.Payload;
@@ -123,6 +121,7 @@ public final class Primary implements PrimaryTerm {
     private final GroupEnvironment environment;
     private final Replica replica;
     private final GroupContext group;
+    private final RequestTimes times;
     private final Requests requests;
     private final CatchUp catchUps;
     private final Scrub scrub;
@@ -168,6 +167,7 @@ public final class Primary implements PrimaryTerm {
         this.config = config;
         this.primaryEpoch = config.primaryEpoch();
         this.appendedNanos = environment.clock().nanos();
+        this.times = new RequestTimes(pg, environment, replica);
         this.requests = new Requests(this, group, environment, replica);
         RangeLock gate = requests.gate();
         BlockRepair repair = requests.repair();
@@ -291,6 +291,10 @@ public final class Primary implements PrimaryTerm {
         }
     }
 
+    RequestTimes times() {
+        return times;
+    }
+
     Reclaim reclaim() {
         return reclaim;
     }
@@ -333,6 +337,11 @@ public final class Primary implements PrimaryTerm {
      */
     public void onConfig(PgConfig newer) {
         boolean shrinks = newer.members().size() < config.members().size();
+        for (NodeId node : config.members().keySet()) {
+            if (!newer.members().containsKey(node)) {
+                times.onAnswerOf(node, config);
+            }
+        }
         config = newer;
         updateMembers();
         readLeases.onConfig(newer);
@@ -658,6 +667,7 @@ public final class Primary implements PrimaryTerm {
                     item.stored = true;
                     item.storedNanos = environment.clock().nanos();
                     hangDetector.reset();
+                    times.onLocalAnswer();
                     tryCommit();
                 });
         Prepare prepare = prepare(item);
@@ -717,6 +727,7 @@ public final class Primary implements PrimaryTerm {
             }
             return;
         }
+        times.onAnswerOf(from.node(), config);
         if (catchUps.onPrepareAck(from, ack)) {
             tryCommit();
             return;
@@ -757,7 +768,9 @@ public final class Primary implements PrimaryTerm {
             }
             if (head.reply != null) {
                 if (head.entry.kind() != LogEntry.Kind.FORCE) {
-                    noteStages(head);
+                    if (head.stored) {
+                        times.onCommitted(head.entry, head.beganNanos, head.storedNanos);
+                    }
                     environment.counters().writes.increment();
                     environment.counters().writtenBytes.add(head.blocks.data().length());
                 }
@@ -765,21 +778,13 @@ public final class Primary implements PrimaryTerm {
                         config.members().size() >= group.inSyncMin()
                                 ? PgReply.DONE
                                 : new PgReply.Busy(belowMinimum()));
+                times.onReplied();
             }
         }
         if (committedAny && !closed) {
             reconciliation.onCommit(replica.committed());
             requests.onCommit();
             serveIfReconciled();
-        }
-    }
-
-    private void noteStages(Pending item) {
-        if (item.entry.kind() == LogEntry.Kind.WRITE && item.stored) {
-            VolumeId volume = item.entry.range().chunk().volume();
-            StageTimes stages = environment.counters().stages;
-            stages.add(volume, false, Span.DEVICE, item.storedNanos - item.beganNanos);
-            stages.add(volume, false, Span.COPIES, environment.clock().nanos() - item.storedNanos);
         }
     }
 

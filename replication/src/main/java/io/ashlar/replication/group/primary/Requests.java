@@ -8,7 +8,6 @@ import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.StageTimes.Span;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -260,9 +259,7 @@ public final class Requests {
             boolean isRead = request.what instanceof PgRequest.Read;
             long nanos = environment.clock().nanos() - request.receivedNanos;
             copies.requestEnded(isRead, nanos);
-            if (isRead || request.what instanceof PgRequest.Write) {
-                environment.counters().stages.add(request.what.volume(), isRead, Span.GROUP, nanos);
-            }
+            primary.times().onEnded(request, nanos);
         }
     }
 
@@ -700,14 +697,7 @@ public final class Requests {
         replica.read(
                 route == null ? range : route.source(),
                 result -> {
-                    environment
-                            .counters()
-                            .stages
-                            .add(
-                                    request.what.volume(),
-                                    true,
-                                    Span.DEVICE,
-                                    environment.clock().nanos() - beganNanos);
+                    primary.times().onRead(request, environment.clock().nanos() - beganNanos);
                     if (closed) {
                         return;
                     }

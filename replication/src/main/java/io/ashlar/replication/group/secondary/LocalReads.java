@@ -9,6 +9,8 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.StageTimes;
 import io.ashlar.common.StageTimes.Span;
+import io.ashlar.common.trace.SlowLog;
+import io.ashlar.common.trace.Steps;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgReply;
@@ -76,10 +78,13 @@ public final class LocalReads {
                 return;
             }
             isComplete = true;
+            long nanos = environment.clock().nanos() - beganNanos;
+            if (reply != null || nanos > TIMEOUT_NANOS) {
+                noteIfSlow(nanos);
+            }
             if (reply == null) {
                 environment.copies().requestDropped();
             } else {
-                long nanos = environment.clock().nanos() - beganNanos;
                 environment.copies().requestEnded(true, nanos);
                 StageTimes stages = environment.counters().stages;
                 stages.add(read.volume(), true, Span.GROUP, nanos);
@@ -88,6 +93,28 @@ public final class LocalReads {
                 environment.counters().readBytes.add(read.length());
             }
             answer.accept(Optional.ofNullable(reply));
+        }
+
+        private void noteIfSlow(long nanos) {
+            SlowLog<Steps.AtGroup> log = environment.counters().slowRequests;
+            if (log.isSlow(nanos, beganNanos + nanos)) {
+                var key =
+                        new Steps.RequestKey(
+                                read.volume(),
+                                read.chunk().index(),
+                                read.offset() / Sizes.BLOCK_BYTES,
+                                true);
+                log.add(
+                        new Steps.AtGroup(
+                                key,
+                                group.id(),
+                                nanos,
+                                0,
+                                environment.self().node(),
+                                replica.device().id()),
+                        nanos,
+                        beganNanos + nanos);
+            }
         }
     }
 

@@ -47,6 +47,9 @@ public final class OwnedPart {
     /** Whether {@link OwnedBytes} has reserved memory for its reply. */
     boolean hasReplyMemory;
 
+    /** What it counts in its volume's window of parts in flight, or 0. */
+    public int windowCost;
+
     public State state = State.WAITING;
     public Shard.@Nullable Cancellable request;
 
@@ -133,7 +136,7 @@ public final class OwnedPart {
         };
     }
 
-    int firstBlock() {
+    public int firstBlock() {
         return switch (message.action()) {
             case Action.Read read -> read.offset() / Sizes.BLOCK_BYTES;
             case Action.Write write -> write.offset() / Sizes.BLOCK_BYTES;

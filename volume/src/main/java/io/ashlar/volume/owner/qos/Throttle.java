@@ -27,6 +27,7 @@ public final class Throttle {
     private final Set<VolumeTurns> waiting = new LinkedHashSet<>();
     private Shard.@Nullable Cancellable timer;
     private long timerNanos;
+    private boolean isResuming;
 
     /**
      * @param holdMaxNanos the longest that a part should wait; well below the age bound, since its
@@ -49,6 +50,24 @@ public final class Throttle {
 
     LoopQuota pool(int id) {
         return pools.computeIfAbsent(id, _ -> new LoopQuota(quotas.of(id)));
+    }
+
+    PoolWindow window(int pool) {
+        return quotas.window(pool);
+    }
+
+    /**
+     * Resumes the waiting volumes after the loop's current task, which may be admitting parts
+     * itself.
+     */
+    void resumeSoon() {
+        if (!isResuming) {
+            isResuming = true;
+            shard.execute(() -> {
+                isResuming = false;
+                resume();
+            });
+        }
     }
 
     /** Queues a throttled volume. */
@@ -74,6 +93,10 @@ public final class Throttle {
 
     private void onTimer() {
         timer = null;
+        resume();
+    }
+
+    private void resume() {
         pools.values().forEach(pool -> pool.divide(clock.nanos()));
         List<VolumeTurns> moving = new ArrayList<>(waiting);
         while (!moving.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.ashlar.volume.owner.qos;
 
 import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.model.VolumePriority;
 import io.ashlar.volume.owner.parts.HostFence;
 import io.ashlar.volume.owner.parts.OwnedPart;
 import java.util.ArrayDeque;
@@ -10,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules one volume's connections whose next part is throttled by the volume's or the pool's QoS
- * limits, admitting one part per connection in round-robin order. Owned by the volume shard.
+ * Schedules one volume's connections whose next part is throttled by QoS limits or the {@link
+ * VolumeWindow}, admitting one part per connection in round-robin order. Owned by the volume shard.
  *
  * <p>A throttled part is not admitted. It stays in its connection's queue, where aborts, resets,
  * path changes, reservation changes and moves apply to it, and its ticket ages. The fence is
@@ -24,6 +25,7 @@ public final class VolumeTurns {
     private final Consumer<HostFence> admit;
     private final LoopQuota pool;
     private final Quota own = new Quota();
+    private final VolumeWindow window;
     private final Deque<Turn> turns = new ArrayDeque<>();
     private QosLimits limits = QosLimits.NONE;
     private QosLimits poolLimits = QosLimits.NONE;
@@ -36,6 +38,7 @@ public final class VolumeTurns {
         this.throttle = throttle;
         this.admit = admit;
         this.pool = throttle.pool(pool);
+        this.window = new VolumeWindow(throttle.window(pool));
     }
 
     LoopQuota pool() {
@@ -59,13 +62,40 @@ public final class VolumeTurns {
         limits = newLimits;
         poolLimits = newPoolLimits;
         isLimited = !limits.isNone() || !poolLimits.isNone();
+        endTurns();
+        return true;
+    }
+
+    /** Like {@link #set}, for the volume's priority and its pool's latency target. */
+    public boolean setPriority(VolumePriority priority, long targetMicros, long now) {
+        boolean isChanged = window.set(priority, TimeUnit.MICROSECONDS.toNanos(targetMicros), now);
+        if (isChanged) {
+            endTurns();
+        }
+        return isChanged;
+    }
+
+    private void endTurns() {
         turns.forEach(turn -> turn.lane().isInTurn = false);
         turns.clear();
-        return true;
+    }
+
+    /** Called when an admitted part has completed. */
+    public void onDecided(OwnedPart part) {
+        if (part.windowCost > 0) {
+            window.onDecided(part, throttle.nanos());
+            if (isWaiting()) {
+                throttle.resumeSoon();
+            }
+        }
     }
 
     /** Whether the part consumes nothing that is limited, and so may bypass throttled parts. */
     public boolean isFree(OwnedPart part) {
+        return isUnlimited(part) && window.isFree(part);
+    }
+
+    private boolean isUnlimited(OwnedPart part) {
         return !isLimited || (own.isFree(part) && pool.isFree(part));
     }
 
@@ -74,7 +104,7 @@ public final class VolumeTurns {
      * queue lengths; the age bound applies regardless.
      */
     public boolean isTooFarBack(HostFence.Lane lane, OwnedPart part) {
-        if (!isLimited || !part.message.isFirst() || isFree(part)) {
+        if (!part.message.isFirst() || isUnlimited(part)) {
             return false;
         }
         long parts = (lane.waiting.size() + 1L) * Math.max(1, turns.size());
@@ -100,9 +130,10 @@ public final class VolumeTurns {
             called = null;
             own.pay(part, now);
             pool.pay(part, now);
+            window.onAdmitted(part, now);
             return true;
         }
-        pool.want(this, part, own.waitNanos(part, now), now);
+        pool.want(this, part, ownWaitNanos(part, now), now);
         lane.isInTurn = true;
         if (isCalled) {
             turns.addFirst(new Turn(host, lane));
@@ -114,7 +145,11 @@ public final class VolumeTurns {
     }
 
     private long waitNanos(OwnedPart part, long now) {
-        return Math.max(own.waitNanos(part, now), pool.waitNanos(part, now));
+        return Math.max(ownWaitNanos(part, now), pool.waitNanos(part, now));
+    }
+
+    private long ownWaitNanos(OwnedPart part, long now) {
+        return Math.max(own.waitNanos(part, now), window.waitNanos(part, now));
     }
 
     boolean isWaiting() {

@@ -1,0 +1,48 @@
+package io.ashlar.node.smart;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.chunkstore.BlockDevices;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The reports that {@code collect-smart} has written, one for each disk. */
+record SmartReports(Path directory) {
+    /** The disks of a directory. Empty if its file system has no block device. */
+    List<Schemas.Disk> of(Path dataDirectory) throws IOException {
+        Path device = BlockDevices.of(dataDirectory);
+        return Files.exists(device)
+                ? BlockDevices.disksOf(device).stream().map(this::read).toList()
+                : List.of();
+    }
+
+    /**
+     * @param disk its directory in sysfs
+     */
+    Schemas.Disk read(Path disk) {
+        String name = String.valueOf(disk.getFileName());
+        Path file = directory.resolve(name + ".json");
+        try {
+            JsonNode collected = JsonMapper.shared().readTree(Files.readAllBytes(file));
+            // The kernel reuses the name of a disk that was pulled, but not its sequence number.
+            Path sequence = disk.resolve("diskseq");
+            if (Files.exists(sequence)
+                    && !Files.readString(sequence)
+                            .strip()
+                            .equals(collected.path("diskseq").asString(""))) {
+                return SmartReport.unknown(name, "no report since the disk was attached");
+            }
+            return SmartReport.read(name, collected, Files.getLastModifiedTime(file).toInstant());
+        } catch (NoSuchFileException _) {
+            return SmartReport.unknown(
+                    name, "no report; needs smartmontools and ashlar-smart.timer");
+        } catch (IOException | JacksonException _) {
+            return SmartReport.unknown(name, file + " is unreadable");
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.ashlar.replication.group.primary;
+
+import io.ashlar.chunkstore.LogEntry;
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.StageTimes.Span;
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.trace.SlowLog;
+import io.ashlar.common.trace.Steps;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.replication.PgRequest;
+import io.ashlar.replication.group.replica.Replica;
+import io.ashlar.replication.group.shared.GroupEnvironment;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the latency of hosts' requests at a primary, and the replica that each slow one waited
+ * for. Owned by the group's shard.
+ */
+final class RequestTimes {
+    private final PgId pg;
+    private final GroupEnvironment environment;
+    private final Replica replica;
+
+    /**
+     * The secondary whose acknowledgement or removal caused the current commits; null for the local
+     * device.
+     */
+    private @Nullable NodeId awaited;
+
+    private @Nullable DeviceId awaitedDevice;
+
+    /** The times of the entry that is being answered; 0 between entries. */
+    private long deviceNanos;
+
+    private long copiesNanos;
+
+    RequestTimes(PgId pg, GroupEnvironment environment, Replica replica) {
+        this.pg = pg;
+        this.environment = environment;
+        this.replica = replica;
+    }
+
+    void onLocalAnswer() {
+        awaited = null;
+    }
+
+    void onAnswerOf(NodeId node, PgConfig config) {
+        Member member = config.members().get(node);
+        awaited = node;
+        awaitedDevice = member == null ? null : member.device();
+    }
+
+    /** Called before the reply to a committed entry. */
+    void onCommitted(LogEntry entry, long beganNanos, long storedNanos) {
+        deviceNanos = storedNanos - beganNanos;
+        copiesNanos = environment.clock().nanos() - storedNanos;
+        if (entry.kind() == LogEntry.Kind.WRITE) {
+            VolumeId volume = entry.range().chunk().volume();
+            environment.counters().stages.add(volume, false, Span.DEVICE, deviceNanos);
+            environment.counters().stages.add(volume, false, Span.COPIES, copiesNanos);
+        }
+    }
+
+    void onReplied() {
+        deviceNanos = 0;
+        copiesNanos = 0;
+    }
+
+    void onRead(OwnerRequest request, long nanos) {
+        request.readNanos += nanos;
+        environment.counters().stages.add(request.what.volume(), true, Span.DEVICE, nanos);
+    }
+
+    void onEnded(OwnerRequest request, long nanos) {
+        boolean isRead = request.what instanceof PgRequest.Read;
+        if (isRead || request.what instanceof PgRequest.Write) {
+            environment.counters().stages.add(request.what.volume(), isRead, Span.GROUP, nanos);
+        }
+        long now = request.receivedNanos + nanos;
+        SlowLog<Steps.AtGroup> log = environment.counters().slowRequests;
+        BlockRange range = request.range;
+        if (range == null || !log.isSlow(nanos, now)) {
+            return;
+        }
+        NodeId other = isRead || copiesNanos == 0 ? null : awaited;
+        log.add(
+                new Steps.AtGroup(
+                        new Steps.RequestKey(
+                                request.what.volume(),
+                                range.chunk().index(),
+                                range.first(),
+                                isRead),
+                        pg,
+                        isRead ? request.readNanos : deviceNanos,
+                        isRead ? 0 : copiesNanos,
+                        other == null ? environment.self().node() : other,
+                        other == null ? replica.device().id() : awaitedDevice),
+                nanos,
+                now);
+    }
+}
