@@ -21,6 +21,8 @@ import { overviewPage } from "./pages/overview.js";
 import { poolsPage } from "./pages/pools.js";
 import { repositoryPage } from "./pages/repository.js";
 import { schedulesPage } from "./pages/schedules.js";
+import { settingsPage } from "./pages/settings.js";
+import { slowestPage } from "./pages/slowest.js";
 import { trashPage } from "./pages/trash.js";
 import { volumePage } from "./pages/volume.js";
 import { volumesPage } from "./pages/volumes.js";
@@ -36,8 +38,10 @@ const SECTIONS = [
   { id: "trash", title: "Trash", page: trashPage, isForProjects: true },
   { id: "nodes", title: "Nodes", page: nodesPage },
   { id: "pools", title: "Pools", page: poolsPage },
+  { id: "slowest", title: "Slow commands", page: slowestPage },
   { id: "jobs", title: "Jobs", page: jobsPage, isForProjects: true },
   { id: "access", title: "Access", page: accessPage, isForProjects: true },
+  { id: "settings", title: "Settings", page: settingsPage },
   { id: "audit", title: "Audit log", page: auditPage, isForProjects: true },
 ];
 

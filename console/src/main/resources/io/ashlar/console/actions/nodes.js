@@ -1,7 +1,8 @@
 // Forms that take nodes and disks out of use, and back.
 
 /** @import { Device, DeviceState, NodeState } from "contract" */
-import { openConfirmation } from "../components/form.js";
+import { textField } from "../components/fields.js";
+import { openConfirmation, openForm } from "../components/form.js";
 import { path } from "../core/api.js";
 
 /** @param {number} id */
@@ -83,5 +84,16 @@ export function uncordonDisk(node, { id, directory }) {
       body: /** @satisfies {DeviceState} */ ({ state: "ACTIVE" }),
     },
     done: "Uncordoned",
+  });
+}
+
+/** @param {string | null | undefined} site the one that is preferred now */
+export function preferSite(site) {
+  openForm({
+    title: "Prefer a site",
+    content: textField("Site", "site", { value: site, isOptional: true, hint: "Empty for the first by name." }),
+    submit: "Save",
+    change: (values) => ({ method: "PATCH", url: "/v1/settings", body: { preferredSite: values.site } }),
+    confirmation: () => "Saved the preferred site.",
   });
 }

@@ -5,8 +5,9 @@
 import { checkboxField, selectField, sideBySide, textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
 import { ApiError, path } from "../core/api.js";
+import { duration, SECONDS } from "../core/format.js";
 import { html } from "../core/libraries.js";
-import { parseCount } from "../core/parse.js";
+import { parseCount, parseSeconds } from "../core/parse.js";
 
 const CLASSES = ["any", "nvme", "ssd", "hdd"].map((value) => ({ value }));
 
@@ -14,8 +15,16 @@ const CLASSES = ["any", "nvme", "ssd", "hdd"].map((value) => ({ value }));
 function poolFields({ replicas, inSyncMin, placementGroups, compression, layout }) {
   return [
     sideBySide(
-      textField("Replicas", "replicas", { value: replicas ?? "", hint: "Each in its own failure domain." }),
-      textField("Minimum in sync", "inSyncMin", { value: inSyncMin ?? "", hint: "With fewer, writes wait." }),
+      textField("Replicas", "replicas", {
+        value: replicas ?? "",
+        isOptional: !replicas,
+        hint: "Each in its own failure domain.",
+      }),
+      textField("Minimum in sync", "inSyncMin", {
+        value: inSyncMin ?? "",
+        isOptional: !replicas,
+        hint: "With fewer, writes wait.",
+      }),
     ),
     textField("Placement groups", "groups", {
       value: placementGroups,
@@ -65,12 +74,18 @@ export function createPool() {
 export function editPool(pool) {
   const minimum = pool.inSyncMinWanted ?? pool.inSyncMin;
   const code = pool.coding?.code ?? "none";
+  const coldSeconds = pool.coding?.coldSeconds ?? SECONDS.h;
+  const fragmentClass = pool.layout?.fragmentClass ?? "same";
   const codes = ["none", "4+2", "2+2", "2+1"].map((value) => ({ value }));
   openForm({
     title: `Edit pool ${pool.name}`,
     content: [
       poolFields({ ...pool, inSyncMin: minimum }),
       selectField("Erasure code for cold data", "code", codes, code),
+      sideBySide(
+        textField("Cold after", "cold", { value: duration(coldSeconds) }),
+        selectField("Class for fragments", "fragmentClass", [{ value: "same" }, ...CLASSES.slice(1)], fragmentClass),
+      ),
       checkboxField("Allow less redundancy", "mayReduce"),
     ],
     submit: "Save",
@@ -90,6 +105,8 @@ export function editPool(pool) {
         ...(placementGroups !== pool.placementGroups && { placementGroups }),
         ...(values.deviceClass !== (pool.layout?.deviceClass ?? "any") && { deviceClass: values.deviceClass }),
         ...(values.code !== code && { code: values.code }),
+        ...(parseSeconds(values.cold) !== coldSeconds && { coldSeconds: parseSeconds(values.cold) }),
+        ...(values.fragmentClass !== fragmentClass && { fragmentClass: values.fragmentClass }),
         ...(values.code !== "none" && values.mayReduce && { force: true }),
       };
       return { method: "PUT", url: path`/v1/pools/${pool.name}/settings`, body };

@@ -1,9 +1,9 @@
-// The form for the QoS limits of a volume or a pool.
+// The forms for QoS limits, priorities and latency targets.
 
-/** @import { Pool, Qos, Volume } from "contract" */
+/** @import { Pool, Priority, Qos, Volume } from "contract" */
 import { rateField, textField } from "../components/fields.js";
 import { openForm } from "../components/form.js";
-import { path } from "../core/api.js";
+import { ApiError, path } from "../core/api.js";
 import { duration } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
 import { parseBytes, parseCount, parseSeconds } from "../core/parse.js";
@@ -37,5 +37,53 @@ export function setQos(kind, { name, qos }) {
       return iops || rate ? { method: "PUT", url, body } : { method: "DELETE", url };
     },
     confirmation: () => `Saved the QoS limits of ${name}.`,
+  });
+}
+
+/** @param {Volume} volume */
+export function setPriority({ name, priority }) {
+  openForm({
+    title: `Priority of ${name}`,
+    content: [
+      html`<p>It applies while the pool's latency is above its target. A pool without a target gets one.</p>`,
+      textField("Weight", "weight", { value: priority?.weight ?? 100, hint: "From 1 to 1000; the default is 100." }),
+      textField("Reserved IOPS", "reserved", {
+        value: priority?.reservedIops,
+        isOptional: true,
+        hint: "Never throttled for other volumes; each 32 KiB counts as one.",
+      }),
+    ],
+    submit: "Save",
+    change: ({ weight, reserved }) => ({
+      method: "PUT",
+      url: path`/v1/volumes/${name}/priority`,
+      body: /** @satisfies {Priority} */ ({ weight: parseCount(weight), reservedIops: parseCount(reserved) }),
+    }),
+    confirmation: () => `Saved the priority of ${name}.`,
+  });
+}
+
+/** @param {Pool} pool */
+export function setLatencyTarget({ name, latencyTargetMicros }) {
+  openForm({
+    title: `Latency target of ${name}`,
+    content: [
+      html`<p>Above it, volumes with deep queues are throttled by weight, so that they do not slow the others.</p>`,
+      textField("Target", "target", {
+        value: latencyTargetMicros ? `${latencyTargetMicros / 1000} ms` : "",
+        isOptional: true,
+        hint: "From 0.5 ms to 1000 ms; empty for none.",
+      }),
+    ],
+    submit: "Save",
+    change: ({ target }) => {
+      const [, amount] = /^(\d+(?:\.\d+)?)\s*ms$/.exec(target) ?? [];
+      if (target && !amount) {
+        throw new ApiError("invalid", `'${target}' is not a latency`, "write it like 3 ms");
+      }
+      const body = { micros: target ? Math.round(Number(amount) * 1000) : undefined };
+      return { method: "PUT", url: path`/v1/pools/${name}/latency`, body };
+    },
+    confirmation: () => `Saved the latency target of ${name}.`,
   });
 }

@@ -148,3 +148,12 @@ export function rateField(limit) {
 export function sideBySide(...fields) {
   return html`<div class="side-by-side">${fields}</div>`;
 }
+
+/** @param {string | null} [certificates] */
+export function authoritiesField(certificates) {
+  return linesField("CA certificates", "authorities", {
+    value: certificates ?? "",
+    isOptional: true,
+    hint: "In PEM format; empty for the CAs that the nodes trust.",
+  });
+}

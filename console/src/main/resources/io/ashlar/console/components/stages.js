@@ -51,3 +51,10 @@ function stageCell(activity, key) {
 function total({ stages }) {
   return stages && STAGES.reduce((sum, [key]) => sum + stages[key], 0);
 }
+
+/** @param {Stages} stages of one command */
+export function longestStages(stages) {
+  return STAGES.toSorted(([one], [other]) => stages[other] - stages[one])
+    .slice(0, 2)
+    .map(([key, title]) => html`<div>${title}&nbsp;${millis(stages[key])}</div>`);
+}

@@ -1,6 +1,6 @@
 // The nodes and their disks.
 
-/** @import { Device, Node } from "contract" */
+/** @import { Device, Node, Disk as PhysicalDisk } from "contract" */
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
 import { cordonNode, drainDisk, drainNode, uncordonDisk, uncordonNode } from "../actions/nodes.js";
@@ -33,7 +33,8 @@ const nodesTable = new Table({
 const disksTable = new Table({
   noun: "disks",
   key: ({ node, device }) => `${node.id} ${device.id}`,
-  searchText: ({ node, device }) => `node${node.id} ${device.id} ${device.directory ?? ""} ${device.failure ?? ""}`,
+  searchText: ({ node, device: { id, directory, failure, disks } }) =>
+    [`node${node.id}`, id, directory, failure, ...(disks ?? []).map(({ serial }) => serial)].join(" "),
   columns: [
     {
       title: "Disk",
@@ -43,6 +44,7 @@ const disksTable = new Table({
     { title: "Node", cell: ({ node }) => `Node ${node.id}`, sortKey: ({ node }) => node.id },
     { title: "Class", cell: diskClass, sortKey: ({ device }) => device.deviceClass ?? "" },
     { title: "State", cell: diskState },
+    { title: "SMART", kind: "text", cell: ({ device }) => device.disks?.map(smart) ?? "Unknown" },
     {
       title: "Used",
       kind: "text",
@@ -108,6 +110,20 @@ function diskState({ device }) {
     return badge("Full", "critical");
   }
   return device.nearlyFull ? badge("Nearly full", "warning") : badge("Healthy", "good");
+}
+
+/** @param {PhysicalDisk} disk */
+function smart({ name, status, problem, model, serial, slot, wearPercent, temperatureCelsius }) {
+  const tone = status === "OK" ? "good" : status === "UNKNOWN" ? "neutral" : "warning";
+  const details = [
+    model,
+    serial,
+    slot,
+    wearPercent == null ? null : `${wearPercent} % worn`,
+    temperatureCelsius == null ? null : `${temperatureCelsius} °C`,
+  ];
+  return html`<div>${name} ${badge(status === "OK" ? "OK" : words(status), tone)}
+    <small>${details.filter(Boolean).join(", ")}</small>${remark(problem)}</div>`;
 }
 
 /** @param {Disk} disk */

@@ -4,11 +4,11 @@
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
 import { createPool, deletePool, editPool } from "../actions/pools.js";
-import { setQos } from "../actions/qos.js";
+import { setLatencyTarget, setQos } from "../actions/qos.js";
 import { Table } from "../components/table.js";
 import { action, pageHeading, remark } from "../components/widgets.js";
 import { number, qosLimits } from "../core/format.js";
-import { html } from "../core/libraries.js";
+import { html, nothing } from "../core/libraries.js";
 
 /** @type {Table<Pool>} */
 const table = new Table({
@@ -16,24 +16,35 @@ const table = new Table({
   key: ({ id }) => id,
   columns: [
     { title: "Pool", cell: ({ name }) => html`<strong>${name}</strong>`, sortKey: ({ name }) => name },
-    { title: "Replicas", kind: "number", cell: ({ replicas }) => replicas },
+    { title: "Replicas", kind: "number", cell: redundancyOf },
     { title: "Minimum in sync", kind: "number", cell: ({ inSyncMin }) => inSyncMin },
     { title: "Placement groups", kind: "number", cell: ({ placementGroups }) => number(placementGroups) },
     { title: "Layout", kind: "text", cell: layoutOf },
     { title: "Volumes", kind: "number", cell: ({ volumes }) => number(volumes) },
     { title: "Compression", cell: ({ compression }) => compression },
-    { title: "QoS limits", cell: ({ qos }) => qosLimits(qos) },
+    { title: "QoS limits", cell: qosOf },
     {
       title: "Actions",
       kind: "buttons",
       cell: (pool) => [
         action("Edit", () => editPool(pool), { subject: pool.name, needsAdmin: true }),
         action("QoS", () => setQos("pools", pool), { subject: pool.name }),
+        action("Latency", () => setLatencyTarget(pool), { subject: pool.name }),
         action("Delete", () => deletePool(pool.name), { subject: pool.name, needsAdmin: true, style: "danger" }),
       ],
     },
   ],
 });
+
+/** @param {Pool} pool */
+function qosOf({ qos, latencyTargetMicros: micros }) {
+  return html`${qosLimits(qos)}${remark(micros ? `latency target ${micros / 1000} ms` : null)}`;
+}
+
+/** @param {Pool} pool */
+function redundancyOf({ replicas, coding }) {
+  return html`${replicas}${coding ? html`<small>Cold data: ${coding.code ?? "decoding"}</small>` : nothing}`;
+}
 
 /** @param {Pool} pool */
 function layoutOf({ layout }) {

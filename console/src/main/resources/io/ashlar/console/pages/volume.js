@@ -5,7 +5,7 @@
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
 import { ANY_HOST, mapVolume, targetText, unmapVolume } from "../actions/mappings.js";
-import { setQos } from "../actions/qos.js";
+import { setPriority, setQos } from "../actions/qos.js";
 import { cloneSnapshot, createSnapshot, deleteSnapshot, lockSnapshot, rollBack } from "../actions/snapshots.js";
 import { deleteVolume, resizeVolume } from "../actions/volumes.js";
 import { attachInstructions } from "../components/attach.js";
@@ -29,6 +29,7 @@ import { History, pollVolumeActivity } from "../core/activity.js";
 import { path, request } from "../core/api.js";
 import { bytes, qosLimits, time } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
+import { login } from "../core/session.js";
 
 const GROUPS_PAUSE_MILLIS = 15_000;
 const STATUS_PAUSE_MILLIS = 60_000;
@@ -85,6 +86,7 @@ function buttons(volume, snapshots) {
     action("Map", () => mapVolume(name)),
     action("Resize", () => resizeVolume(volume)),
     action("QoS", () => setQos("volumes", volume)),
+    login.session?.identity.project ? nothing : action("Priority", () => setPriority(volume)),
     action("Snapshot", () => createSnapshot(name)),
     action("Clone", () => cloneSnapshot(name, snapshots.toReversed()), {
       disabledReason: snapshots.length > 0 ? undefined : "A clone starts from a snapshot; create one first",
@@ -126,6 +128,8 @@ function properties(volume, used) {
     Encrypted: volume.encrypted ? "Yes" : "No",
     Durability: volume.durability ?? "sync",
     "QoS limits": qosLimits(volume.qos),
+    Weight: volume.priority?.weight,
+    "Reserved IOPS": volume.priority?.reservedIops ?? undefined,
     "Standby of mirror": volume.standbyOf ? anchor("mirrors", volume.standbyOf) : undefined,
     Reservation: volume.reservations?.type ?? undefined,
     "Write-protected by": volume.writeProtectedBy ?? undefined,

@@ -338,6 +338,9 @@ final class ConsoleActionsIT {
         browser.perform("QoS bulk", "IOPS limit", "500");
         browser.awaitText("tbody", "lz4 500 IOPS");
         assertThat(cluster.get("pools/bulk").path("replicas").asInt()).isEqualTo(2);
+        browser.perform("Latency bulk", "Target", "2.5 ms");
+        browser.awaitText("tbody", "target 2.5 ms");
+        assertThat(cluster.get("pools/bulk").path("latencyTargetMicros").asInt()).isEqualTo(2_500);
         browser.screenshots("pools");
         browser.perform("Delete bulk");
         assertThat(cluster.get("pools")).hasSize(1);
@@ -434,5 +437,56 @@ final class ConsoleActionsIT {
         assertThat(cluster.get("volumes/db").path("bytes").asLong()).isEqualTo(64 << 20);
         show("audit", "Deleted project acme");
         browser.screenshots("audit-actions");
+    }
+
+    @Test
+    @Order(11)
+    void showsSlowCommandsAndSetsAPriority() throws Exception {
+        cluster.ashlar("volume", "create", "busy", "--size", "16MiB", "--any-host");
+        assertHolds(cluster.get("volumes/busy").path("anyHostLun").asInt(), 0);
+        show("slowest", "busy");
+        assertThat(browser.text("tbody")).contains("read 256", "Node");
+        browser.screenshots("slowest");
+        show("volumes/busy", "QoS limits");
+        browser.perform("Priority", "Weight", "300", "Reserved IOPS", "500");
+        browser.awaitText("main", "Weight 300 Reserved IOPS 500");
+        assertThat(cluster.get("pools/default").path("latencyTargetMicros").asInt()).isPositive();
+    }
+
+    @Test
+    @Order(12)
+    void changesChannelsAndTheClusterLock() throws Exception {
+        show("settings", "No channels");
+        browser.perform(
+                "Add e-mail",
+                "Name",
+                "ops",
+                "Server",
+                "smtp://127.0.0.1:1",
+                "From",
+                "a@example.com",
+                "To",
+                "b@example.com, c@example.com");
+        browser.awaitText("tbody", "e-mail to b@example.com, c@example.com");
+        browser.openForm("Test ops");
+        browser.click("Test");
+        browser.awaitText("dialog", "was not delivered");
+        browser.click("Cancel");
+        browser.perform("Delete ops");
+        browser.perform("Add webhook", "Name", "chat", "URL", "http://127.0.0.1:1/hook");
+        assertThat(cluster.get("channels").findValuesAsString("name")).containsExactly("chat");
+
+        browser.perform("Edit lock", "Delay", "1 d");
+        browser.awaitText("main", "On, with a delay of 1 d");
+        browser.openForm("Edit lock");
+        browser.type("Delay", "0");
+        browser.click("Save");
+        browser.awaitText("dialog", "cluster lock delays");
+        browser.click("Cancel");
+        browser.awaitText("main", "Takes effect");
+        browser.screenshots("settings");
+        browser.perform("Withdraw change " + cluster.get("locks").at("/changes/0/id").asLong());
+        assertThat(cluster.get("locks").path("changes")).isEmpty();
+        assertThat(browser.takeErrors()).hasSize(2).allMatch(error -> error.contains("409"));
     }
 }

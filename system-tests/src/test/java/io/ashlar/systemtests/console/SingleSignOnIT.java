@@ -143,6 +143,23 @@ final class SingleSignOnIT {
 
     @Test
     @Order(3)
+    void theConsoleSavesTheProviderUnchanged() throws Exception {
+        JsonNode before = cluster.ashlar("sso", "show");
+        browser.open(cluster.url(""));
+        browser.evaluate("sessionStorage.clear()");
+        browser.reload();
+        cluster.logIn(browser, "root", "admin");
+        browser.click("Settings");
+        browser.openForm("Edit provider");
+        assertThat(browser.value("Grants")).contains("web-team=operator:web");
+        browser.complete("Session length", "2 h");
+        JsonNode after = cluster.ashlar("sso", "show");
+        assertThat(after.path("sessionSeconds").asInt()).isEqualTo(7_200);
+        assertThat(after.path("grants")).isEqualTo(before.path("grants"));
+    }
+
+    @Test
+    @Order(4)
     void theDeviceFlowLogsInAndOutlastsTheProvider() throws Exception {
         Map<String, String> environment =
                 Map.of(

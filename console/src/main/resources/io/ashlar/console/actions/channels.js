@@ -1,0 +1,74 @@
+// Forms that add, test and delete notification channels.
+
+/** @import { Channel, SetChannel } from "contract" */
+/** @import { Values } from "../components/form.js" */
+import { authoritiesField, checkboxField, sideBySide, textField } from "../components/fields.js";
+import { openConfirmation, openForm, unusedName } from "../components/form.js";
+import { path, request } from "../core/api.js";
+
+/**
+ * @param {string} title
+ * @param {unknown[]} fields
+ * @param {(values: Values) => SetChannel} settings
+ */
+async function addChannel(title, fields, settings) {
+  /** @type {Channel[]} */
+  const existing = await request("GET", "/v1/channels");
+  openForm({
+    title,
+    content: [textField("Name", "name"), fields, authoritiesField()],
+    submit: "Add",
+    change: (values) => ({
+      method: "PUT",
+      url: path`/v1/channels/${unusedName(values.name, existing)}`,
+      body: { ...settings(values), urlSecret: values.url, caCertificates: values.authorities || undefined },
+    }),
+    confirmation: ({ name }) => `Added channel ${name}. Test it to be sure.`,
+  });
+}
+
+export function addMailChannel() {
+  const fields = [
+    textField("Server", "url", { hint: "smtp://HOST:587 with STARTTLS, or smtps://HOST:465." }),
+    sideBySide(textField("From", "from"), textField("To", "to", { hint: "Addresses, with commas between them." })),
+    sideBySide(
+      textField("User", "user", { isOptional: true }),
+      textField("Password", "password", { isOptional: true, isSecret: true }),
+    ),
+    checkboxField("A relay without TLS", "noTls"),
+  ];
+  return addChannel("Add an e-mail channel", fields, ({ from, to, user, password, noTls }) => ({
+    from,
+    to: to.split(/\s*[,;]\s*/).filter(Boolean),
+    user: user || undefined,
+    passwordSecret: password || undefined,
+    noTls: Boolean(noTls),
+  }));
+}
+
+export function addWebhook() {
+  const fields = [textField("URL", "url"), checkboxField("Messages in Slack's format", "slack")];
+  return addChannel("Add a webhook", fields, ({ slack }) => ({ slack: Boolean(slack) }));
+}
+
+/** @param {string} name */
+export function testChannel(name) {
+  openConfirmation({
+    verb: "Test",
+    subject: `channel ${name}`,
+    effect: "This node sends it a test message.",
+    change: { method: "POST", url: path`/v1/channels/${name}/test` },
+    done: "Sent a message to",
+  });
+}
+
+/** @param {string} name */
+export function deleteChannel(name) {
+  openConfirmation({
+    verb: "Delete",
+    subject: `channel ${name}`,
+    effect: "It gets no more notifications.",
+    change: { method: "DELETE", url: path`/v1/channels/${name}` },
+    done: "Deleted",
+  });
+}
