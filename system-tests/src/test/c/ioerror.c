@@ -2,7 +2,8 @@
  * Makes a disk fail, as far as a process can tell: preloaded into it, syncs and positioned writes
  * of files whose path begins with a prefix fail with EIO; plain writes still reach the page cache,
  * as they would. The prefix is what the file stands in that
- * ASHLAR_IO_ERRORS names; while there is no such file, nothing fails.
+ * ASHLAR_IO_ERRORS names; while there is no such file, nothing fails. If that file has a number of
+ * milliseconds on a second line, the calls are delayed by it instead.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -22,6 +23,7 @@ static int fails(int fd) {
     char link[64];
     int saved = errno;
     int result = 0;
+    int millis = 0;
     int file = trigger == NULL ? -1 : open(trigger, O_RDONLY | O_CLOEXEC);
 
     if (file >= 0) {
@@ -32,11 +34,19 @@ static int fails(int fd) {
         snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
         found = readlink(link, path, sizeof path - 1);
         if (length > 0 && found > 0) {
+            const char *delay;
+
             prefix[length] = 0;
+            delay = strchr(prefix, '\n');
+            millis = delay == NULL ? 0 : atoi(delay + 1);
             prefix[strcspn(prefix, "\n")] = 0;
             path[found] = 0;
             result = prefix[0] != 0 && strncmp(path, prefix, strlen(prefix)) == 0;
         }
+    }
+    if (result && millis > 0) {
+        usleep(millis * 1000);
+        result = 0;
     }
     errno = saved;
     return result;

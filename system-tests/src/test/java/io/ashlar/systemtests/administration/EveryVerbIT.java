@@ -170,6 +170,8 @@ final class EveryVerbIT {
         verbs.run("volume resize", "one", "64MiB", "--shrink", "--yes");
         verbs.run("volume qos", "one", "--iops", "1000", "--bandwidth", "100MiB");
         verbs.run("volume qos", "one", "--none");
+        verbs.run("volume priority", "one", "--weight", "300", "--reserved-iops", "500");
+        verbs.run("pool latency", "small", "2.5ms");
         verbs.run("pool qos", "small", "--bandwidth", "1GiB", "--burst", "10s");
         assertThat(verbs.run("top", "--once").path("volumes")).isNotEmpty();
         verbs.run("volume rename", "one", "two");

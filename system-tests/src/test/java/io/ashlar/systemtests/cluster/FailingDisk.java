@@ -3,6 +3,7 @@ package io.ashlar.systemtests.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
 
@@ -42,6 +43,16 @@ public final class FailingDisk {
     /** From now on, for all files below a directory. */
     public void fail(String directory) throws IOException {
         Files.writeString(trigger, directory + "/");
+    }
+
+    /** Delays the writes and fsyncs below a directory instead. */
+    public void delay(String directory, Duration delay) throws IOException {
+        // Atomically, since a partial file would fail them.
+        Path next =
+                Files.writeString(
+                        trigger.resolveSibling(trigger.getFileName() + ".new"),
+                        directory + "/\n" + delay.toMillis());
+        Files.move(next, trigger, StandardCopyOption.ATOMIC_MOVE);
     }
 
     public void repair() throws IOException {

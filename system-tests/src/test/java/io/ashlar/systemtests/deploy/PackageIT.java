@@ -10,11 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The packages work away from the source tree, on a machine without Java. */
 @Order(5)
@@ -85,6 +88,37 @@ final class PackageIT {
         assertThat(unpacked.resolve("share/doc/THIRD-PARTY-NOTICES"))
                 .content()
                 .contains("RocksDB", "OpenJDK");
+    }
+
+    @Test
+    void theBillOfMaterialsListsEveryLibraryWithItsLicense() throws Exception {
+        unpackTarball(directory);
+        JsonNode bom = JsonMapper.shared().readTree(directory.resolve("share/doc/ashlar.cdx.json"));
+        assertThat(bom.path("bomFormat").asString()).isEqualTo("CycloneDX");
+        String version = bom.at("/metadata/component/version").asString();
+        assertThat(run(directory + "/bin/ashlar", "--version"))
+                .startsWith("ashlar " + version + "+");
+        List<String> listed =
+                bom.path("components")
+                        .valueStream()
+                        .map(component ->
+                                component.path("name").asString()
+                                        + "-"
+                                        + component.path("version").asString())
+                        .toList();
+        try (Stream<Path> files = Files.list(directory.resolve("lib"))) {
+            assertThat(
+                            files.map(file -> file.getFileName().toString())
+                                    .filter(name ->
+                                            name.endsWith(".jar")
+                                                    && !name.matches(
+                                                            "ashlar(-cli-" + version + ")?.jar")))
+                    .hasSizeGreaterThan(50)
+                    .allMatch(jar -> listed.stream().anyMatch(jar::startsWith));
+        }
+        assertThat(listed).anyMatch(name -> name.startsWith("openjdk-25"));
+        assertThat(bom.path("components"))
+                .allMatch(component -> !component.path("licenses").isEmpty());
     }
 
     @Test

@@ -6,9 +6,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What {@code bin/package} builds. */
-record Packages(Path tarball, Path deb) {
+record Packages(Path tarball, Path deb, Optional<Path> rpm) {
     static final Path HOME =
             Path.of(System.getProperty("ashlar.home")).toAbsolutePath().normalize();
     static final Path TARGET = Path.of(System.getProperty("ashlar.target")).toAbsolutePath();
@@ -31,7 +32,14 @@ record Packages(Path tarball, Path deb) {
                         .output()
                         .lines()
                         .toList();
-        built = new Packages(Path.of(files.get(0)), Path.of(files.get(1)));
+        built =
+                new Packages(
+                        Path.of(files.get(0)),
+                        Path.of(files.get(1)),
+                        files.stream()
+                                .filter(file -> file.endsWith(".rpm"))
+                                .map(Path::of)
+                                .findFirst());
         return built;
     }
 }

@@ -10,7 +10,7 @@ record Release(Path sources, Path deb) {
     /** Builds a commit of this repository, unless an earlier run has. */
     static Release build(String commit) throws IOException, InterruptedException {
         Path script = Packages.HOME.resolve("system-tests/src/test/release/build");
-        Path sources = Packages.TARGET.resolve("release");
+        Path sources = Packages.TARGET.resolve("packaged-" + commit.substring(0, 8));
         Program.Result built =
                 Program.run(Duration.ofMinutes(20), script.toString(), commit, sources.toString());
         return new Release(sources, Path.of(built.orThrow().output().strip()));
