@@ -84,9 +84,13 @@ ashlar mirror peer invite south > /srv/shared/invitation
         return SERVERS.ssh(peer, "set -e\n" + script).orThrow().output();
     }
 
+    private static void assertProtectedUnderLoad(String stage) throws Exception {
+        load.awaitProgress();
+        assertProtected(stage);
+    }
+
     /** A backup and a point of the mirror complete, and the snapshots so far are unchanged. */
     private static void assertProtected(String stage) throws Exception {
-        load.awaitProgress();
         cluster.ssh(
                 1,
                 "ashlar backup run often --wait && ashlar mirror sync load && ashlar snapshot create load "
@@ -107,7 +111,7 @@ ashlar mirror peer invite south > /srv/shared/invitation
     @Order(1)
     void thePreviousReleaseProtectsTheVolume() throws Exception {
         cluster.assertNodesRun("CURRENT", previous, previous, previous);
-        assertProtected("before");
+        assertProtectedUnderLoad("before");
     }
 
     @Test
@@ -115,7 +119,7 @@ ashlar mirror peer invite south > /srv/shared/invitation
     void aMixedClusterDoes() throws Exception {
         cluster.upgrade(current, "--limit", "store1").orThrow();
         cluster.assertNodesRun("MIXED", current, previous, previous);
-        assertProtected("mixed");
+        assertProtectedUnderLoad("mixed");
         assertThat(cluster.ashlar("top --slowest").path("silentNodes")).hasSize(2);
     }
 
@@ -126,11 +130,11 @@ ashlar mirror peer invite south > /srv/shared/invitation
         cluster.assertNodesRun("READY_TO_FINALIZE", current, current, current);
         assertThat(cluster.refused(2, "ashlar pool latency default 3ms"))
                 .contains("ashlar upgrade finalize");
-        assertProtected("upgraded");
+        assertProtectedUnderLoad("upgraded");
         cluster.ashlar("upgrade finalize");
         cluster.assertNodesRun("CURRENT", current, current, current);
         cluster.ashlar("pool latency default 3ms");
-        assertProtected("finalized");
+        assertProtectedUnderLoad("finalized");
         assertThat(
                         cluster.ssh(
                                 1,
