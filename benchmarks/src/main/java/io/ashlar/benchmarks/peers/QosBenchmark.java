@@ -87,6 +87,11 @@ final class QosBenchmark implements Runnable {
             var initiator = new Initiator(place, false);
             var cluster = new AshlarCluster(place, MEBIBYTES, 0, AshlarCluster.TLS);
             cluster.create("second", MEBIBYTES, Map.of());
+            int owner = cluster.request("GET", "/v1/volumes/demo", Map.of()).path("owner").asInt();
+            if (cluster.request("GET", "/v1/volumes/second", Map.of()).path("owner").asInt()
+                    == owner) {
+                cluster.request("POST", "/v1/volumes/second/move", Map.of("node", owner % 3 + 1));
+            }
             Lun first = cluster.volume("demo").lun();
             Lun second = cluster.volume("second").lun();
             initiator.fill(first);

@@ -105,7 +105,12 @@ public final class Workplace implements AutoCloseable {
 
     /** Runs a program to completion, and returns its output. */
     public String run(Duration limit, List<String> command) {
-        String name = "command-" + Path.of(command.getFirst()).getFileName();
+        // Threads that run the same program must not share its output file.
+        String name =
+                "command-"
+                        + Path.of(command.getFirst()).getFileName()
+                        + "-"
+                        + Thread.currentThread().threadId();
         Process process = start(name, command);
         if (!await(process, limit)) {
             end(process);

@@ -11,7 +11,6 @@ import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -155,10 +154,10 @@ final class DiskDiagnosisIT {
                                                         : ""));
         Files.writeString(reports.resolve(name + ".json"), report);
         cluster.stopNode(NODE);
+        // The development cluster appends this file to the configuration of a node that it starts.
         Files.writeString(
-                cluster.directory().resolve("node2/node.yaml"),
-                "smart: {directory: '%s', drainFailing: true}\n".formatted(reports),
-                StandardOpenOption.APPEND);
+                cluster.directory().resolve("transport.yaml"),
+                "smart: {directory: '%s', drainFailing: true}\n".formatted(reports));
         cluster.startNode(NODE);
 
         // Both devices are on that disk, and the last one cannot drain.
