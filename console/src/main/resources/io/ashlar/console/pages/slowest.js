@@ -17,7 +17,7 @@ const table = new Table({
   searchText: ({ volume, host, operation }) => `${volume} ${host} ${operation}`,
   columns: [
     { title: "Began", kind: "time", cell: ({ began }) => time(began), sortKey: ({ began }) => began },
-    { title: "Volume", kind: "text", cell: ({ volume, host }) => html`${volumeAnchor(volume)}${remark(host)}` },
+    { title: "Volume", kind: "text", cell: ({ volume, host }) => html`${volumeAnchor(volume)}<small>${host}</small>` },
     { title: "Command", cell: operation },
     { title: "Latency", kind: "number", cell: (command) => millis(command.millis), sortKey: (each) => each.millis },
     { title: "Longest stages", cell: ({ stages }) => longestStages(stages) },
@@ -43,8 +43,9 @@ function replica({ lastReplica }) {
 
 /** @type {Page} */
 export function slowestPage({ poller }) {
+  // Each answer collects up to a megabyte from every node.
   /** @type {Resource<SlowCommands>} */
-  const slowest = poller.poll("/v1/slowest?seconds=900&rows=100");
+  const slowest = poller.poll("/v1/slowest?seconds=900&rows=100", { pauseMillis: 30_000 });
   return () => [
     pageHeading("Slow commands"),
     loaded(slowest, ({ commands, silentNodes }) => [
