@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -42,22 +43,22 @@ public final class SlowestTable {
                         "COPIES",
                         "ANSWERED LAST");
         for (Schemas.SlowCommand command : slowest.commands()) {
-            Schemas.Stages stages = command.stages();
-            table.row(
-                    LocalTime.ofInstant(Instant.parse(command.began()), ZoneId.systemDefault())
-                            .format(DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT)),
-                    command.volume(),
-                    command.host(),
-                    operation(command),
-                    time(command.millis()),
-                    time(stages.hostDataMillis()),
-                    time(stages.forwardingMillis()),
-                    time(stages.admissionMillis()),
-                    time(stages.networkMillis()),
-                    time(stages.groupMillis()),
-                    time(stages.deviceMillis()),
-                    time(stages.copiesMillis()),
-                    replica(command.lastReplica()));
+            List<Object> cells =
+                    new ArrayList<>(
+                            List.of(
+                                    LocalTime.ofInstant(
+                                                    Instant.parse(command.began()),
+                                                    ZoneId.systemDefault())
+                                            .format(
+                                                    DateTimeFormatter.ofPattern(
+                                                            "HH:mm:ss", Locale.ROOT)),
+                                    command.volume(),
+                                    command.host(),
+                                    operation(command),
+                                    time(command.millis())));
+            StagesTable.inOrder(command.stages()).forEach(millis -> cells.add(time(millis)));
+            cells.add(replica(command.lastReplica()));
+            table.row(cells.toArray());
         }
         return "times in ms, one after the other\n\n" + table.render() + silent;
     }

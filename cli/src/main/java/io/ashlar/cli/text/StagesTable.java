@@ -2,6 +2,7 @@ package io.ashlar.cli.text;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Stages;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -33,18 +34,23 @@ public final class StagesTable {
             Table table, Schemas.VolumeActivity volume, String kind, Schemas.IoActivity done) {
         Stages stages = done.stages();
         if (stages != null) {
-            table.row(
-                    volume.volume(),
-                    kind,
-                    Math.round(done.perSecond()),
-                    time(stages.hostDataMillis()),
-                    time(stages.forwardingMillis()),
-                    time(stages.admissionMillis()),
-                    time(stages.networkMillis()),
-                    time(stages.groupMillis()),
-                    time(stages.deviceMillis()),
-                    time(stages.copiesMillis()));
+            List<Object> cells =
+                    new ArrayList<>(List.of(volume.volume(), kind, Math.round(done.perSecond())));
+            inOrder(stages).forEach(millis -> cells.add(time(millis)));
+            table.row(cells.toArray());
         }
+    }
+
+    /** The stages' times, in the order of the columns. */
+    static List<Double> inOrder(Stages stages) {
+        return List.of(
+                stages.hostDataMillis(),
+                stages.forwardingMillis(),
+                stages.admissionMillis(),
+                stages.networkMillis(),
+                stages.groupMillis(),
+                stages.deviceMillis(),
+                stages.copiesMillis());
     }
 
     private static String time(double millis) {
