@@ -52,6 +52,7 @@ public final class Logging {
                 context.getLogger(library).setLevel(Level.WARN);
             }
             context.getLogger("org.apache.ratis.grpc").setLevel(Level.ERROR);
+            context.addTurboFilter(new RaftShutdownFilter());
         }
     }
 
