@@ -3,6 +3,7 @@
   :type :ok, :fail (certainly no effect) or :info (indeterminate)."
   (:require [ashlar.chaos.cluster :as cluster]
             [ashlar.chaos.generator :as generator]
+            [ashlar.chaos.guard :as guard]
             [ashlar.chaos.paths :as paths]
             [ashlar.chaos.scratch :as scratch]
             [clojure.string :as str])
@@ -195,6 +196,7 @@
 (defn request!
   "Sends a request to a random node, once. The completion of a success is `(success body)`."
   [cluster random method path body success]
+  (guard/check! method path body)
   (let [node (generator/pick random (cluster/nodes cluster))
         unknown (if (= :get method) :fail :info)]
     (try

@@ -3,6 +3,7 @@
   see its volumes. Nothing else in the cluster is changed or deleted."
   (:require [ashlar.chaos.cluster :as cluster]
             [ashlar.chaos.concurrent :as concurrent]
+            [ashlar.chaos.guard :as guard]
             [clojure.string :as str])
   (:import (java.io IOException)))
 
@@ -17,6 +18,7 @@
   (str prefix short-name))
 
 (defn- change! [{:keys [cluster]} method path body]
+  (guard/check! method path body)
   (cluster/call cluster (first (cluster/nodes cluster)) method path body))
 
 (defn create-volume!
@@ -94,6 +96,8 @@
      (let [node (rand-nth (vec (cluster/nodes cluster)))]
        (try
          (let [paths (leftovers scratch node)]
-           (run! #(cluster/try-call cluster node :delete %) paths)
+           (doseq [path paths]
+             (guard/check! :delete path nil)
+             (cluster/try-call cluster node :delete path))
            (and (empty? paths) (:inTouch (cluster/call cluster node :get "/v1/status"))))
          (catch IOException _ false))))))

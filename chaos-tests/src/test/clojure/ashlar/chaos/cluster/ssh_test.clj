@@ -1,7 +1,6 @@
 (ns ashlar.chaos.cluster.ssh-test
   "What needs no server. DeployIT runs the rest against real ones."
   (:require [ashlar.chaos.cluster.ssh :as ssh]
-            [ashlar.chaos.cluster.ssh.api :as api]
             [ashlar.chaos.cluster.ssh.inventory :as inventory]
             [ashlar.chaos.cluster.ssh.program :as program]
             [clojure.test :refer [are deftest is]]))
@@ -34,23 +33,6 @@
     (is (re-find #"the cluster has 1, 2" (ssh/mismatch [(server 1)])))
     (is (re-find #"is node 1, but" (ssh/mismatch [(server 1) (server 2 :respondent 1)])))
     (is (re-find #"different clusters" (ssh/mismatch [(server 1) (server 2 :cluster "d")])))))
-
-(deftest changes-only-scratch-volumes-and-hosts
-  (are [expected method path body] (= expected (boolean (api/scratch-only? method path body)))
-    true :get "/v1/volumes/db" nil
-    true :post "/v1/volumes" {:name "chaos-1-a"}
-    true :delete "/v1/volumes/chaos-1-a?now=true" nil
-    true :post "/v1/volumes/chaos-1-a/snapshots/s/clone" {:name "chaos-1-b"}
-    true :put "/v1/hosts/iqn.2026-11.io.ashlar:chaos-1-h/volumes/chaos-1-a" {}
-    true :post "/v1/jobs" {:kind "FLATTEN" :volume "chaos-1-b"}
-    false :delete "/v1/volumes/db" {:name "chaos-1-a"}
-    false :post "/v1/volumes" {:name "chaos-1-a" :anyHost true}
-    false :post "/v1/volumes/chaos-1-a/snapshots/s/clone" {:name "db"}
-    false :put "/v1/hosts/iqn.2026-11.io.ashlar:chaos-1-h/volumes/db" {}
-    false :put "/v1/hosts/iqn.2026-11.org.example:app/volumes/chaos-1-a" {}
-    false :post "/v1/snapshots" {:name "s" :volumes ["chaos-1-a" "db"]}
-    false :post "/v1/jobs" {:kind "SCRUB"}
-    false :patch "/v1/settings" {}))
 
 (deftest words-reach-a-shell-unchanged
   (let [word "it's \"$HOME\" `id` \\ ; *"]

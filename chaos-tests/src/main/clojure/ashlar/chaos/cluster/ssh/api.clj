@@ -1,7 +1,8 @@
 (ns ashlar.chaos.cluster.ssh.api
   "Requests to a node's API through `ashlar api --batch` on its server, which has the credentials.
-  Only scratch volumes and hosts can be changed."
+  Only scratch volumes, hosts and pools can be changed."
   (:require [ashlar.chaos.cluster.ssh.program :as program]
+            [ashlar.chaos.guard :as guard]
             [clojure.data.json :as json]
             [clojure.java.io :as io]
             [clojure.string :as str])
@@ -10,27 +11,6 @@
            (java.util Base64)))
 
 (def ^:private timeout-millis 30000)
-
-(defn- scratch-volume? [name] (re-matches #"chaos-[\w-]+" (str name)))
-(defn- scratch-host? [name] (re-matches #"[in]qn\.[\w.-]+:chaos-[\w-]+" (str name)))
-
-(defn scratch-only?
-  "Whether a request leaves alone everything but scratch volumes and hosts, and shows those volumes to
-  no other host."
-  [method path body]
-  (let [[collection name part detail action] (drop 2 (str/split (str/replace path #"\?.*" "") #"/"))]
-    (or (= :get method)
-        (and (not (:anyHost body))
-             (not (re-find #"/\.\.|%" path))
-             (case collection
-               "volumes" (and (scratch-volume? (or name (:name body)))
-                              (contains? #{nil "move" "snapshots"} part)
-                              (or (nil? action) (and (= "clone" action) (scratch-volume? (:name body)))))
-               "hosts" (and (scratch-host? (or name (:name body)))
-                            (or (nil? part) (and (= "volumes" part) (scratch-volume? detail))))
-               "snapshots" (and (seq (:volumes body)) (every? scratch-volume? (:volumes body)))
-               "jobs" (and (nil? name) (= "FLATTEN" (:kind body)) (scratch-volume? (:volume body)))
-               false)))))
 
 (defn- read-responses!
   "Completes the pending requests. Other lines, such as ssh's, explain the end of the session."
@@ -86,8 +66,7 @@
 (defn request
   "Implements `ashlar.chaos.cluster/request`."
   [client method path body]
-  (when-not (scratch-only? method path body)
-    (throw (ex-info (format "refused to change more than scratch volumes: %s %s %s" (name method) path (pr-str body)) {})))
+  (guard/check! method path body)
   (let [{:keys [status error sent ^String data] :as response} (exchange client {:method method :path path :body body})
         problem (str (:name (:server client)) ": " error)]
     (cond
