@@ -7,6 +7,7 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.PieceSums;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntBinaryOperator;
 
 /**
  * Consecutive blocks with their checksums. The checksums accompany the data from where it entered
@@ -141,22 +142,28 @@ public record Blocks(Payload data, int[] checksums) {
         return checksums[block] ^ Crc32c.combine(change, 0, behind);
     }
 
-    /**
-     * Marks the data as verified against its checksums, so that this process does not verify it
-     * again.
-     */
+    /** Marks the data as just verified, so that a device does not verify it again. */
     public Blocks verified() {
         PieceSums known = new PieceSums(data.offset(), data.length(), 0, checksums);
         return new Blocks(data.with(known), checksums);
     }
 
-    /**
-     * Returns the index of the first block that does not match its checksum, or -1. Data that is
-     * marked by {@link #verified} is not verified again.
-     */
+    /** Returns the index of the first block that does not match its checksum, or -1. */
     public int firstMismatch() {
+        return firstMismatch(data::crc32c);
+    }
+
+    /**
+     * Like {@link #firstMismatch()}, but trusts checksums that are attached to the data. Only for
+     * data that its group has just verified.
+     */
+    public int firstUnverifiedMismatch() {
+        return firstMismatch(data::knownCrc32c);
+    }
+
+    private int firstMismatch(IntBinaryOperator crc32c) {
         for (int i = 0; i < checksums.length; i++) {
-            if (data.knownCrc32c(i * Sizes.BLOCK_BYTES, Sizes.BLOCK_BYTES) != checksums[i]
+            if (crc32c.applyAsInt(i * Sizes.BLOCK_BYTES, Sizes.BLOCK_BYTES) != checksums[i]
                     && !isAbsent(i)) {
                 return i;
             }

@@ -3,12 +3,26 @@ package io.ashlar.chunkstore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.ArrivalSums;
 import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.Payload;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class BlocksTest {
+    @Test
+    void verificationDoesNotTrustTheChecksumsOfTheArrival() {
+        byte[] bytes = new byte[2 * Sizes.BLOCK_BYTES];
+        new SplittableRandom(3).nextBytes(bytes);
+        ArrivalSums sums = new ArrivalSums(bytes.length);
+        sums.add(bytes, 0, bytes.length);
+        Blocks blocks = Blocks.checksummed(Payload.of(bytes, sums));
+
+        bytes[Sizes.BLOCK_BYTES + 1] ^= 1;
+
+        assertThat(blocks.firstMismatch()).isEqualTo(1);
+    }
+
     /** Protects merged blocks: their checksums are those of what they must be, not of what is. */
     @Test
     void theChecksumOfAMergedBlockIsMadeOfItsParts() {

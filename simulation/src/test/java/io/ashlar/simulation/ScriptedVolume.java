@@ -115,7 +115,7 @@ final class ScriptedVolume {
         return reply;
     }
 
-    private PgReply submit(NodeId by, PgRequest request) {
+    PgReply submit(NodeId by, PgRequest request) {
         AtomicReference<PgReply> reply = start(by, request);
         assertThat(cluster.world().runUntil(() -> reply.get() != null, TIMEOUT_NANOS)).isTrue();
         return reply.get();

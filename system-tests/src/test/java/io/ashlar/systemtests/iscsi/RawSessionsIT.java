@@ -14,12 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Promises of docs/conformance.md that no initiator in Debian can exercise. */
 @ExtendWith(WithCluster.class)
@@ -61,27 +62,42 @@ final class RawSessionsIT {
         }
     }
 
-    /** The node has verified the digest of the first half, and waits for the second. */
+    /**
+     * The node has verified the digest of the first half, and waits for the second. One of the
+     * three nodes is the primary of each volume's chunk, where the data crosses no network.
+     */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @CsvSource({
+        "1, 2, false",
+        "1, 1, false",
+        "2, 2, false",
+        "3, 3, false",
+        "1, 1, true",
+        "2, 2, true",
+        "3, 3, true"
+    })
     @Tag("needs.root")
-    void dataThatIsCorruptedInANodesMemoryIsNotWritten(int owner, DevCluster cluster)
-            throws Exception {
-        String name = "flipped" + owner;
-        int lun = cluster.volume(name, "1MiB");
+    void dataThatIsCorruptedInANodesMemoryIsNotWritten(
+            int node, int owner, boolean isEncrypted, DevCluster cluster) throws Exception {
+        String name = isEncrypted ? "flipped-encrypted" : "flipped";
+        int lun =
+                isEncrypted
+                        ? cluster.volume(name, "1MiB", "--encrypted")
+                        : cluster.volume(name, "1MiB");
         cluster.own(owner, name);
-        random.setSeed(owner);
+        random.setSeed(Objects.hash(node, owner, isEncrypted));
         byte[] old = bytes(4 * PAGE_BYTES);
         byte[] data = bytes(old.length);
         try (var host =
                 new RawConnection(
-                        SessionOptions.of(cluster.portal(1), cluster.targetName()), null, 1)) {
+                        SessionOptions.of(cluster.portal(node), cluster.targetName()), null, 1)) {
             int cmdSn = host.execute(write(lun, old), 1);
             host.send(write(lun, data), cmdSn, data.length / 2);
             Pdu r2t = host.receive();
             assertThat(r2t.opcode()).isEqualTo(Opcode.R2T);
             long rejected = rejections(cluster);
-            assertThat(flipCopies(cluster, Arrays.copyOfRange(data, 1000, 1064))).isPositive();
+            assertThat(flipCopies(cluster, node, Arrays.copyOfRange(data, 1000, 1064)))
+                    .isPositive();
             host.transfer(r2t, data);
 
             assertThat(host.status(cmdSn)).isEqualTo(ScsiResult.BUSY);
@@ -110,12 +126,13 @@ final class RawSessionsIT {
         return count;
     }
 
-    /** Flips a bit of each occurrence in the memory of node 1, and returns their number. */
-    private static int flipCopies(DevCluster cluster, byte[] wanted) throws IOException {
+    /** Flips a bit of each occurrence in the memory of a node, and returns their number. */
+    private static int flipCopies(DevCluster cluster, int node, byte[] wanted) throws IOException {
         Path process =
                 Path.of(
                         "/proc",
-                        Files.readString(cluster.directory().resolve("node1/pid")).split("\\s")[0]);
+                        Files.readString(cluster.directory().resolve("node" + node + "/pid"))
+                                .split("\\s")[0]);
         String pattern = new String(wanted, StandardCharsets.ISO_8859_1);
         int flipped = 0;
         try (var memory =

@@ -176,7 +176,7 @@ public record PendingWrite(
     private static long checkedBytes(BlockRange range, Blocks blocks) {
         checkRange(range);
         Check.argument(blocks.count() == range.count(), "%s blocks for %s", blocks.count(), range);
-        int bad = blocks.firstMismatch();
+        int bad = blocks.firstUnverifiedMismatch();
         Check.argument(bad < 0, "block %s of %s does not match its checksum", bad, range);
         return blocks.data().length();
     }

@@ -621,14 +621,18 @@ public final class Requests {
         return request.range != null && seen.isFrozen(request.range.chunk());
     }
 
-    /** Verifies the data's checksums. On a mismatch, completes the request and returns true. */
+    /**
+     * Verifies the data's checksums. On a mismatch, completes the request and returns true. Data
+     * from this process is verified too: it may have waited in memory since it arrived, and
+     * encryption and ORWRITE compute new checksums from it.
+     */
     private boolean isDamaged(OwnerRequest request, int offset, Payload data, int[] checksums) {
         int at = 0;
         int piece = 0;
         while (at < data.length()) {
             int remaining = Sizes.BLOCK_BYTES - (offset + at) % Sizes.BLOCK_BYTES;
             int bytes = Math.min(remaining, data.length() - at);
-            if (piece >= checksums.length || data.knownCrc32c(at, bytes) != checksums[piece]) {
+            if (piece >= checksums.length || data.crc32c(at, bytes) != checksums[piece]) {
                 finish(
                         request,
                         new PgReply.Damaged(
