@@ -3,9 +3,7 @@ package io.ashlar.control.mirrors;
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Extent;
 import io.ashlar.common.Scheduler;
-import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.data.Payload;
 import io.ashlar.control.contents.Pacer;
 import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.mirrors.MirrorChange;
@@ -17,7 +15,6 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -198,7 +195,8 @@ final class PointReceiver implements AutoCloseable {
             pacer.accept(frame.length);
             data = window.decompress(frame);
         }
-        List<IoRequest> writes = writes(target, window, data);
+        List<IoRequest> writes =
+                WindowWrites.of(target.volume().id(), target.base().isPresent(), window, data);
         services.throttle()
                 .run(() ->
                         Window.concurrently(
@@ -211,36 +209,6 @@ final class PointReceiver implements AutoCloseable {
                                                         write,
                                                         "free some space")));
         return clock.nanos() - begun;
-    }
-
-    /** A volume that starts empty gets no blocks of zeros, so that it stays thin. */
-    private static List<IoRequest> writes(Target target, Window window, byte[] data) {
-        VolumeId id = target.volume().id();
-        List<IoRequest> writes = new ArrayList<>();
-        int start = 0;
-        for (Extent extent : window.extents()) {
-            if (!Window.isData(extent)) {
-                writes.add(new IoRequest.Zero(id, extent.offset(), extent.length(), true));
-                continue;
-            }
-            int end = start + (int) extent.length();
-            int run = start;
-            for (int at = start; at <= end; at += Sizes.BLOCK_BYTES) {
-                if (at == end || (target.base().isEmpty() && Window.isZeroBlock(data, at))) {
-                    if (at > run) {
-                        writes.add(
-                                new IoRequest.Write(
-                                        id,
-                                        extent.offset() + run - start,
-                                        Payload.of(data).slice(run, at - run),
-                                        false));
-                    }
-                    run = at + Sizes.BLOCK_BYTES;
-                }
-            }
-            start = end;
-        }
-        return writes;
     }
 
     @Override
