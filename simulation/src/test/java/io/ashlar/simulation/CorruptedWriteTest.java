@@ -9,9 +9,6 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
-import io.ashlar.replication.PgRules;
-import io.ashlar.replication.ReplicationSettings;
-import io.ashlar.simulation.world.SimWorld;
 import java.util.Arrays;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,14 +21,7 @@ final class CorruptedWriteTest {
     @ParameterizedTest
     @CsvSource({"4096, false", "512, false", "4096, true"})
     void thePrimaryRejectsItFromAnOwnerOnAnyNode(int bytes, boolean isOrWrite) {
-        SimulatedCluster cluster =
-                new SimulatedCluster(
-                        SEED,
-                        Options.random(SEED).on(new Options.Cluster(3, 1, 3, 2, 1)),
-                        new ReplicationProgram(PgRules.ALL, ReplicationSettings.DEFAULT),
-                        false);
-        cluster.setWorking(false);
-        cluster.world().runFor(SimWorld.SECOND);
+        SimulatedCluster cluster = IdleCluster.ofThreeNodes(SEED);
         ScriptedVolume volume = new ScriptedVolume(cluster, 1, 16 * Sizes.BLOCK_BYTES);
         PgConfig group = cluster.newest().placementGroups().get(volume.groupOf(0));
         Payload old = volume.write(group.primary(), 0);

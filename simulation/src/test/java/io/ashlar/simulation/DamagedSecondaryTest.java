@@ -7,8 +7,6 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgReply;
-import io.ashlar.replication.PgRules;
-import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimWorld;
 import org.junit.jupiter.api.Test;
@@ -21,15 +19,8 @@ final class DamagedSecondaryTest {
     /** Protects a block from staying one replica short until the next scrub. */
     @Test
     void aReadRepairsTheSecondary() {
-        SimulatedCluster cluster =
-                new SimulatedCluster(
-                        SEED,
-                        Options.random(SEED).on(new Options.Cluster(3, 1, 3, 2, 1)),
-                        new ReplicationProgram(PgRules.ALL, ReplicationSettings.DEFAULT),
-                        false);
+        SimulatedCluster cluster = IdleCluster.ofThreeNodes(SEED);
         SimWorld world = cluster.world();
-        cluster.setWorking(false);
-        world.runFor(SimWorld.SECOND);
         ScriptedVolume volume = new ScriptedVolume(cluster, 1, 16 * Sizes.BLOCK_BYTES);
         PgConfig group = cluster.newest().placementGroups().get(volume.groupOf(0));
         NodeId secondary =
