@@ -553,7 +553,7 @@ public final class SimulatedCluster
         return Optional.ofNullable(grafter);
     }
 
-    Optional<Remapper> remapper() {
+    public Optional<Remapper> remapper() {
         return Optional.ofNullable(remapper);
     }
 

@@ -9,8 +9,6 @@ import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PgReply;
-import io.ashlar.replication.PgRules;
-import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.replication.wire.ForwardMessage;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.simulation.world.SimWorld;
@@ -23,12 +21,7 @@ import org.junit.jupiter.api.Test;
 final class ForwardedWriteTest {
     private static final long SEED = 51;
 
-    private final SimulatedCluster cluster =
-            new SimulatedCluster(
-                    SEED,
-                    Options.random(SEED).on(new Options.Cluster(3, 1, 3, 2, 1)),
-                    new ReplicationProgram(PgRules.ALL, ReplicationSettings.DEFAULT),
-                    false);
+    private final SimulatedCluster cluster = IdleCluster.ofThreeNodes(SEED);
     private final SimWorld world = cluster.world();
     private final List<Class<?>> toSecondary = new ArrayList<>();
     private final ScriptedVolume volume;
@@ -36,8 +29,7 @@ final class ForwardedWriteTest {
     private final NodeId secondary;
 
     ForwardedWriteTest() {
-        cluster.setWorking(false);
-        world.runFor(5 * SimWorld.SECOND);
+        world.runFor(4 * SimWorld.SECOND);
         volume = new ScriptedVolume(cluster, 1, 16 * Sizes.BLOCK_BYTES);
         world.runFor(SimWorld.SECOND);
         group = cluster.newest().placementGroups().get(volume.groupOf(0));

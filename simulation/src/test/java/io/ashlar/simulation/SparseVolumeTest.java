@@ -8,8 +8,6 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.ChunkChanges;
 import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.PgReply;
-import io.ashlar.replication.PgRules;
-import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,20 +20,13 @@ final class SparseVolumeTest {
     private static final long SEED = 51;
     private static final int CHUNKS = 1 << 20;
 
-    private final SimulatedCluster cluster =
-            new SimulatedCluster(
-                    SEED,
-                    Options.random(SEED).on(new Options.Cluster(3, 1, 3, 2, 1)),
-                    new ReplicationProgram(PgRules.ALL, ReplicationSettings.DEFAULT),
-                    false);
+    private final SimulatedCluster cluster = IdleCluster.ofThreeNodes(SEED);
     private ScriptedVolume volume;
     private PgConfig group;
     private NodeId primary;
 
     @BeforeEach
     void createVolume() {
-        cluster.setWorking(false);
-        cluster.world().runFor(SimWorld.SECOND);
         volume = new ScriptedVolume(cluster, CHUNKS, 16 * Sizes.BLOCK_BYTES);
         assertThat(cluster.newest().placementGroups()).hasSize(1);
         group = cluster.newest().placementGroups().get(volume.groupOf(0));

@@ -1,5 +1,10 @@
-package io.ashlar.simulation;
+package io.ashlar.simulation.hosts;
 
+import io.ashlar.simulation.Cores;
+import io.ashlar.simulation.Mutant;
+import io.ashlar.simulation.Program;
+import io.ashlar.simulation.Run;
+import io.ashlar.simulation.Scenario;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,13 @@
-package io.ashlar.simulation;
+package io.ashlar.simulation.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.simulation.Cores;
+import io.ashlar.simulation.Mutant;
+import io.ashlar.simulation.Program;
+import io.ashlar.simulation.Run;
+import io.ashlar.simulation.Scenario;
+import io.ashlar.simulation.SimulatedCluster;
 import io.ashlar.simulation.workload.Remapper;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
