@@ -193,6 +193,31 @@ public final class SimDisk {
         durable.forEach((pg, store) -> cached.put(pg, store.copy()));
     }
 
+    /** A copy of a disk's durable data, as in a VM snapshot without memory. */
+    public static final class Image {
+        private final Map<PgId, GroupStore> stores = new TreeMap<>();
+
+        private Image() {}
+    }
+
+    public Image image() {
+        Image image = new Image();
+        durable.forEach((pg, store) -> image.stores.put(pg, store.copy()));
+        return image;
+    }
+
+    /** Puts the disk back to an earlier image. No process may have it open. */
+    public void restore(Image image) {
+        world.trace("disk %s: put back to an earlier image", node);
+        unsynced.clear();
+        durable.clear();
+        cached = new TreeMap<>();
+        image.stores.forEach((pg, store) -> {
+            durable.put(pg, store.copy());
+            cached.put(pg, store.copy());
+        });
+    }
+
     /** Persists the log entry with only a prefix of its blocks. */
     private void applyTorn(List<StoreOp> batch) {
         for (StoreOp op : batch) {
