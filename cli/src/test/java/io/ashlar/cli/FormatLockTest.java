@@ -67,11 +67,14 @@ class FormatLockTest {
         List<String> baseline = Files.readAllLines(fileOf(FormatVersion.BASELINE));
         List<String> second = Files.readAllLines(fileOf(2));
         List<String> third = Files.readAllLines(fileOf(3));
+        List<String> fourth = Files.readAllLines(fileOf(4));
         inventory
                 .records()
                 .forEach((line, record) -> {
                     boolean isCommand = Command.class.isAssignableFrom(record);
-                    if (Command.Version3.class.isAssignableFrom(record)) {
+                    if (Command.Version4.class.isAssignableFrom(record)) {
+                        assertThat(fourth).as("the commands of version 4" + HELP).contains(line);
+                    } else if (Command.Version3.class.isAssignableFrom(record)) {
                         assertThat(third).as("the commands of version 3" + HELP).contains(line);
                     } else if (Command.Version2.class.isAssignableFrom(record)) {
                         assertThat(second).as("the commands of version 2" + HELP).contains(line);

@@ -33,6 +33,14 @@ public interface Command {
         }
     }
 
+    /** A command that is new in format version 4. It is encoded like those of version 2. */
+    interface Version4 extends Version3 {
+        @Override
+        default int formatVersion() {
+            return 4;
+        }
+    }
+
     /** A command that records an API request. No other command may contain it. */
     interface Request extends Command {}
 

@@ -39,6 +39,10 @@ public record Step(ControlState state, long index, boolean checksQuotas, Machine
         return state.versions().active() >= 3;
     }
 
+    public boolean isVersion4() {
+        return state.versions().active() >= 4;
+    }
+
     /**
      * Applies a part of this step's command. Format version 2 also checks quotas on the
      * intermediate state.

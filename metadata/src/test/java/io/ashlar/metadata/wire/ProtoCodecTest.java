@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.UnknownFieldSet;
+import io.ashlar.common.Build;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.LayerSpan;
@@ -178,8 +179,8 @@ class ProtoCodecTest {
 
     private static final List<Command.Version2> LAYOUT_SAMPLES =
             List.of(
-                    Fixture.witness(4, "c"),
-                    Fixture.server(5, "a", DeviceClass.NVME, DeviceClass.HDD),
+                    ofRelease(Fixture.witness(4, "c")),
+                    ofRelease(Fixture.server(5, "a", DeviceClass.NVME, DeviceClass.HDD)),
                     new ClusterCommand.SetNodeSite(new NodeId(1), "a"),
                     new ClusterCommand.SetDeviceClass(
                             new NodeId(1), Fixture.device(1, 0), Optional.of(DeviceClass.HDD)),
@@ -235,6 +236,14 @@ class ProtoCodecTest {
                             Stream.of(CODING_SAMPLES, LAYOUT_SAMPLES, LOCK_SAMPLES)
                                     .flatMap(List::stream))
                     .toList();
+
+    /** The golden bytes must not change with the build that runs the test. */
+    private static Command.Version2 ofRelease(ClusterCommand.DescribeNode command) {
+        return new ClusterCommand.DescribeNode(
+                new ClusterCommand.Announce(
+                        command.announce().registration(), new Build("0.5.0", 1, 3)),
+                command.traits());
+    }
 
     private static ByteBuf encoded(Command command) {
         ByteBuf out = Unpooled.buffer();

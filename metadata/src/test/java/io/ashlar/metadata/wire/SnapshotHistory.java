@@ -147,7 +147,8 @@ final class SnapshotHistory {
                     SnapshotHistory::withBuilds,
                     SnapshotHistory::withRecovery,
                     SnapshotHistory::withProtobufSection,
-                    SnapshotHistory::withFormatVersion3);
+                    SnapshotHistory::withFormatVersion3,
+                    SnapshotHistory::withFormatVersion4);
 
     static final int NEWEST = OLDEST + LATER.size();
 
@@ -515,6 +516,13 @@ final class SnapshotHistory {
         Command registration = new ClusterCommand.RegisterNode(Fixture.node(65, 1, "rack", 0));
         return after(
                 snapshot, new ClusterCommand.Announce(registration, new Build("0.2.0+1", 1, 2)));
+    }
+
+    /** Format version 4, and a value in each field that it adds. */
+    private static Snapshot withFormatVersion4(Snapshot snapshot) {
+        ControlState state = snapshot.state();
+        state = state.withVersions(state.versions().withActive(4));
+        return new Snapshot(state, snapshot.sessions());
     }
 
     /** Format version 3, and a value in each field that it adds. */
