@@ -46,7 +46,7 @@ public final class RecoveryStartCommand implements Runnable {
     @Option(
             names = "--accept-data-loss",
             description =
-                    "Go on even if a placement group has no up-to-date replica; the affected volumes are held.")
+                    "Go on even if a placement group has no up-to-date replica, or the survey of a witness is missing; the affected volumes are held.")
     private boolean acceptsLoss;
 
     @Override

@@ -56,6 +56,7 @@ public final class RecoveryPlan {
     private final ControlState old;
     private final List<Survey> surveys;
     private final Recovery former;
+    private final List<NodeId> missingWitnesses;
     private final long generation;
     private final long epoch;
     private final TreeMap<PgId, List<Found>> found = new TreeMap<>();
@@ -88,6 +89,7 @@ public final class RecoveryPlan {
         this.old = StoredSplits.splitState(saved.state(), surveys);
         this.isOutdated = !old.pools().equals(saved.state().pools());
         this.surveys = List.copyOf(surveys);
+        this.missingWitnesses = missingWitnesses(old, surveys);
         Recovery before = old.recovery();
         for (Recovery unused : abandoned) {
             before = before.thenAbandoning(unused);
@@ -116,6 +118,17 @@ public final class RecoveryPlan {
         beginSeries(nowMillis);
         conclude();
         old.mirrors().all().values().forEach(this::checkMirror);
+    }
+
+    /** The survey of a reinstalled node has no state, and says nothing about what came later. */
+    private static List<NodeId> missingWitnesses(ControlState state, List<Survey> surveys) {
+        Set<NodeId> missing = new TreeSet<>(state.nodes().keySet());
+        surveys.stream()
+                .filter(survey -> survey.log().isPresent() || survey.export().isPresent())
+                .forEach(survey -> missing.remove(survey.node().id()));
+        return missing.stream().allMatch(state::isWitness)
+                ? List.of()
+                : missing.stream().filter(state::isWitness).toList();
     }
 
     private long highestEpoch() {
@@ -283,6 +296,7 @@ public final class RecoveryPlan {
     private boolean mayLackWrites(PgId group) {
         ReplicaChoice choice = Objects.requireNonNull(choices.get(group));
         return !choice.isInSync()
+                || !missingWitnesses.isEmpty()
                 || (isOutdated
                         && choice.replica().sequence() == 0
                         && !absentNodes().isEmpty()
@@ -418,6 +432,14 @@ public final class RecoveryPlan {
                 .filter(each -> !each.getValue().isInSync())
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /**
+     * The witnesses whose Raft logs no survey has, if a server's state is missing too. Together
+     * they may have continued without the surveyed nodes.
+     */
+    public List<NodeId> missingWitnesses() {
+        return missingWitnesses;
     }
 
     /** Nodes of the saved state that were not surveyed. */

@@ -35,7 +35,8 @@ public enum Hold {
                     + " to its real size. It is unusable if it was encrypted, a clone, or had another"
                     + " chunk size, and shows old blocks if it was rolled back, shrunk or formatted"),
     LOST_WRITES(
-            8, "a placement group had no up-to-date replica, so parts of it may be old or zeros");
+            8,
+            "a placement group had no replica that is known to be up to date, so parts of it may be old or zeros");
 
     private final int bit;
     private final String text;

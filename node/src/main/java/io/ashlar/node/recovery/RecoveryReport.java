@@ -154,7 +154,7 @@ final class RecoveryReport {
                 + (groups.size() > GROUPS_NAMED_MAX ? " and others" : "");
     }
 
-    private static String nodes(List<NodeId> nodes) {
+    static String nodes(List<NodeId> nodes) {
         return (nodes.size() == 1 ? "node " : "nodes ")
                 + nodes.stream()
                         .sorted()

@@ -71,6 +71,14 @@ public record RecoveryStart(
                             + RecoveryReport.groups(plan.groupsWithLoss())
                             + "; add the other nodes' disks with --survey, or continue without their data with --accept-data-loss");
         }
+        if (!plan.missingWitnesses().isEmpty() && !acceptsLoss) {
+            throw OperatorException.start(
+                    "no survey has the Raft log of the witness, "
+                            + RecoveryReport.nodes(plan.missingWitnesses())
+                            + ", which knows whether other servers continued without this one; run"
+                            + " 'ashlar recovery survey' there and add it with --survey, or risk old"
+                            + " data with --accept-data-loss");
+        }
         if (!isDryRun) {
             node.begin(plan.state());
         }
