@@ -22,6 +22,9 @@ public record Space(
         long reservedBytes,
         boolean writable,
         FileSystem fileSystem) {
+    private static final int HEADROOM_PART_OF_SIZE = 50;
+    private static final int HEADROOM_PART_OF_RESERVE = 4;
+
     /**
      * A file system's usage, in bytes.
      *
@@ -33,6 +36,20 @@ public record Space(
     /** Estimates how much more hosts can write. */
     public long availableBytes() {
         return writable ? Math.max(0, capacityBytes - usedBytes - reservedBytes) : 0;
+    }
+
+    /**
+     * The last part of the available space, which background work leaves to hosts: 2 % of the size,
+     * and at least a quarter of the reserve.
+     */
+    public long headroomBytes() {
+        return Math.max(
+                sizeBytes / HEADROOM_PART_OF_SIZE, reservedBytes / HEADROOM_PART_OF_RESERVE);
+    }
+
+    /** Whether more than the headroom is available. */
+    public boolean hasHeadroom() {
+        return availableBytes() > headroomBytes();
     }
 
     /** Returns the device's free space, in percent of its size. */

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.BootTimeClock;
+import io.ashlar.common.ChunkId;
 import io.ashlar.common.Clock;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
@@ -72,6 +73,34 @@ class SpaceTest {
             awaitRoom(device);
             assertThat(device.write(append(3, range(0, 256), blocks(256, 6))))
                     .isEqualTo(WriteResult.DURABLE);
+        }
+    }
+
+    /** Encoded data is freed by rewriting its maps, and a refused entry stops its group. */
+    @Test
+    void rewritesStripeMapsWhenEntriesHaveTakenAllOtherPages() {
+        DeviceConfig config = small(directory).withCapacityBytes(CAPACITY);
+        RocksChunkDevice.format(config, RandomSource.system());
+        try (TestDevice device = new TestDevice(config)) {
+            var map = new BlockRange(TestDevice.chunk(0).in(ChunkId.STRIPE_MAP_LAYER), 0, 3);
+            long sequence = 1;
+            device.write(append(sequence++, map, blocks(3, 1)));
+            for (int count = 256; count > 0; count /= 4) {
+                while (device.write(
+                                append(
+                                        sequence,
+                                        new BlockRange(TestDevice.chunk(sequence), 0, count),
+                                        blocks(count, 5)))
+                        .equals(WriteResult.DURABLE)) {
+                    sequence++;
+                }
+                device.device.load(PG); // accepts entries again
+            }
+
+            for (int i = 0; i < 200; i++) {
+                assertThat(device.write(append(sequence++, map, blocks(3, i + 2))))
+                        .isEqualTo(WriteResult.DURABLE);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.replication;
 
+import io.ashlar.chunkstore.Space;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
@@ -149,6 +150,8 @@ public record PgRules(Set<Rule> off) {
         MOVE_MIRRORED,
         /** A move does not copy a block that was written while it was being read. */
         MOVE_SKIPS_WRITTEN,
+        /** Background work leaves each device's headroom to hosts. */
+        HEADROOM,
         /** The target of a move is marked as incomplete until it has every block. */
         MOVE_MARKED,
         /**
@@ -251,5 +254,10 @@ public record PgRules(Set<Rule> off) {
     /** Whether the rule is enabled. */
     public boolean has(Rule rule) {
         return !off.contains(rule);
+    }
+
+    /** Whether background work may write to a device; see {@link Rule#HEADROOM}. */
+    public boolean hasHeadroom(Space space) {
+        return has(Rule.HEADROOM) ? space.hasHeadroom() : space.writable();
     }
 }

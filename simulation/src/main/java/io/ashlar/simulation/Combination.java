@@ -15,9 +15,11 @@ final class Combination {
     private static final long SLOW_DISK_FAULT_NANOS = 40 * SimWorld.SECOND;
 
     private static final int RUNS_PER_ENCODING = 3;
+    private static final int RUNS_PER_SMALL_DISKS = 5;
 
     private final SimRandom random;
     private final boolean encodes;
+    private final boolean hasSmallDisks;
 
     /** How likely each feature is, so that some runs have few and some nearly all. */
     private final double share;
@@ -25,6 +27,7 @@ final class Combination {
     private Combination(long seed) {
         this.random = new SimRandom(seed ^ 0x3C6EF372FE94F82BL);
         this.encodes = seed % RUNS_PER_ENCODING == 1;
+        this.hasSmallDisks = seed % RUNS_PER_SMALL_DISKS == 0;
         this.share = random.pick(List.of(0.25, 0.5, 0.75));
     }
 
@@ -64,7 +67,11 @@ final class Combination {
                         .with(drawn.faults().with(kinds))
                         .with(
                                 new Options.Operation(
-                                        firstFormat, hasControlLoop, recovers, encodes));
+                                        firstFormat,
+                                        hasControlLoop,
+                                        recovers,
+                                        encodes,
+                                        hasSmallDisks));
         if (kinds.contains(FaultKind.SLOW_DISK)) {
             options = options.withFaultsFor(SLOW_DISK_FAULT_NANOS);
         }

@@ -269,6 +269,11 @@ public final class Convergence {
         if (!cluster.world().runUntil(this::areSpansJoined, budgetNanos)) {
             throw new Violation("liveness", "spans are not joined: " + describe());
         }
+        Runnable delete = () -> deleteSnapshots(budgetNanos);
+        cluster.smallDisks().ifPresentOrElse(disks -> disks.whileFull(delete), delete);
+    }
+
+    private void deleteSnapshots(long budgetNanos) {
         cluster.grafter().ifPresent(CloneWorkload::deleteAll);
         cluster.photographer()
                 .ifPresentOrElse(SnapshotWorkload::deleteAll, cluster::freezeForAMoment);

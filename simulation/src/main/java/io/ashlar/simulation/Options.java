@@ -106,11 +106,16 @@ public record Options(
      * @param hasControlLoop whether a control loop runs; otherwise only faults change the targets
      * @param recovers whether the cluster is recovered during the faults
      * @param encodes whether pools get erasure codes, which needs the control loop
+     * @param hasSmallDisks whether disks have small and unequal capacities during the faults
      */
     public record Operation(
-            int firstFormat, boolean hasControlLoop, boolean recovers, boolean encodes) {
+            int firstFormat,
+            boolean hasControlLoop,
+            boolean recovers,
+            boolean encodes,
+            boolean hasSmallDisks) {
         static final Operation PLAIN =
-                new Operation(FormatVersion.NEWEST.number(), false, false, false);
+                new Operation(FormatVersion.NEWEST.number(), false, false, false, false);
     }
 
     /**

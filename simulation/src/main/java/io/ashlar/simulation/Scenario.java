@@ -610,7 +610,9 @@ public enum Scenario {
 
     private static Options withLayout(Options drawn, Options.Cluster shape) {
         return drawn.on(shape)
-                .with(new Options.Operation(FormatVersion.NEWEST.number(), true, false, false));
+                .with(
+                        new Options.Operation(
+                                FormatVersion.NEWEST.number(), true, false, false, false));
     }
 
     /** Adds splits to the faults, and enough chunks for the children to have some. */
@@ -625,7 +627,9 @@ public enum Scenario {
         return drawn.on(nodes, 3, 1, 2)
                 .under(drawn.load().grafted().photographed())
                 .with(faults)
-                .with(new Options.Operation(FormatVersion.NEWEST.number(), true, false, true))
+                .with(
+                        new Options.Operation(
+                                FormatVersion.NEWEST.number(), true, false, true, false))
                 .withFaultsFor(2 * drawn.faultNanos());
     }
 

@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One server: its disks, which persist, and its current process. */
 final class SimNode {
-    /** The capacity that each disk reports; all have the same weight. */
-    private static final long DISK_BYTES = 1L << 40;
-
     private static final long REGISTER_RETRY_NANOS = 500 * SimWorld.MILLI;
 
     /** The state that ends with a process. */
@@ -79,12 +76,15 @@ final class SimNode {
     }
 
     private SimDisk newDisk() {
-        return new SimDisk(
-                cluster.world(),
-                cluster.options().disk(),
-                id,
-                new DeviceId(newUuid()),
-                cluster.invariants());
+        var disk =
+                new SimDisk(
+                        cluster.world(),
+                        cluster.options().disk(),
+                        id,
+                        new DeviceId(newUuid()),
+                        cluster.invariants());
+        cluster.smallDisks().ifPresent(small -> small.add(disk));
+        return disk;
     }
 
     NodeId id() {
@@ -129,10 +129,14 @@ final class SimNode {
                 NodeRecord.Settings.NONE);
     }
 
-    private static SequencedMap<DeviceId, Long> capacities(List<DeviceId> devices) {
+    private SequencedMap<DeviceId, Long> capacities(List<DeviceId> devices) {
         LinkedHashMap<DeviceId, Long> capacities = new LinkedHashMap<>();
-        devices.forEach(device -> capacities.put(device, DISK_BYTES));
+        devices.forEach(device -> capacities.put(device, diskOf(device).weightBytes()));
         return capacities;
+    }
+
+    private SimDisk diskOf(DeviceId device) {
+        return disks.stream().filter(disk -> disk.id().equals(device)).findFirst().orElseThrow();
     }
 
     private List<SimDisk> workingDisks() {

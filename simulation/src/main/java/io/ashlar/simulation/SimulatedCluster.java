@@ -24,6 +24,7 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.simulation.faults.FaultInjector;
 import io.ashlar.simulation.faults.FaultTarget;
+import io.ashlar.simulation.space.SmallDisks;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.workload.Custody;
 import io.ashlar.simulation.workload.Keeper;
@@ -81,6 +82,7 @@ public final class SimulatedCluster
     private final Ledger ledger = new Ledger(invariants::onWriteDone, this::regroup);
     private final FaultInjector faults;
     private final TreeMap<NodeId, SimNode> nodes = new TreeMap<>();
+    private final @Nullable SmallDisks smallDisks;
     private final Founding founding;
     private final List<VolumeId> volumes;
     private final List<Region> regions;
@@ -116,6 +118,7 @@ public final class SimulatedCluster
         this.log = new SimControlLog(world, network, options.log());
         this.replanner = new Replanner(this, world.random().split());
         this.faults = new FaultInjector(world, this, options.faults());
+        this.smallDisks = options.operation().hasSmallDisks() ? SpaceView.smallDisks(this) : null;
         for (int i = 1; i <= options.cluster().nodes(); i++) {
             NodeId id = new NodeId(i);
             nodes.put(id, new SimNode(this, id, options.cluster().devicesPerNode()));
@@ -133,6 +136,7 @@ public final class SimulatedCluster
         network.observe((from, to, message) -> {
             upgrades.check(from, message);
             fences.onSent(from, to, message);
+            smallDisks().ifPresent(disks -> disks.invariant().onSent(message));
         });
         upgrades.finalizeWhenPossible();
         log.observe(this::tellOfNewConfigurations);
@@ -549,6 +553,10 @@ public final class SimulatedCluster
         return Optional.ofNullable(photographer);
     }
 
+    Optional<SmallDisks> smallDisks() {
+        return Optional.ofNullable(smallDisks);
+    }
+
     Optional<CloneWorkload> grafter() {
         return Optional.ofNullable(grafter);
     }
@@ -579,6 +587,10 @@ public final class SimulatedCluster
 
     Iterable<SimNode> simNodes() {
         return nodes.values();
+    }
+
+    public List<SimDisk> disksOf(NodeId node) {
+        return simNode(node).disks();
     }
 
     SimNode simNode(NodeId id) {
@@ -941,6 +953,7 @@ public final class SimulatedCluster
             codeChanger.stop();
         }
         network.healAll();
+        smallDisks().ifPresent(SmallDisks::end);
         replanner.calmDown();
         upgrades.upgradeAll();
         for (SimNode node : nodes.values()) {

@@ -192,7 +192,7 @@ final class StripeInvariants {
         return maps;
     }
 
-    private static StripeMap mapOf(SimDisk disk, PgId pg, ChunkId chunk, boolean isDurable) {
+    static StripeMap mapOf(SimDisk disk, PgId pg, ChunkId chunk, boolean isDurable) {
         int blocks =
                 disk.layers(pg, chunk, isDurable)
                         .above()

@@ -38,7 +38,7 @@ public record PoolCoding(
     public static final long COLD_SECONDS_DEFAULT = 3600;
     public static final long COLD_SECONDS_MAX = 365 * 86_400;
 
-    /** Below this free space on any device, data counts as cold sooner, and nothing is decoded. */
+    /** Below this free space on any device, data counts as cold sooner. */
     public static final int LOW_SPACE_PERCENT = 15;
 
     private static final int LOW_SPACE_SPEEDUP = 8;

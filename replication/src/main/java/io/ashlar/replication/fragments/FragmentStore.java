@@ -12,6 +12,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
 import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.PeerTransport.Lane;
+import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplyBudget;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.split.SplitDevice;
@@ -33,21 +34,28 @@ public final class FragmentStore {
     private static final Executor DIRECT = Runnable::run;
 
     private final PeerTransport transport;
+    private final PgRules rules;
     private final Function<DeviceId, Optional<SplitDevice>> devices;
     private final ReplyBudget replies;
 
     public FragmentStore(
-            PeerTransport transport, Function<DeviceId, Optional<SplitDevice>> devices) {
+            PeerTransport transport,
+            PgRules rules,
+            Function<DeviceId, Optional<SplitDevice>> devices) {
         this.transport = transport;
+        this.rules = rules;
         this.devices = devices;
         replies = new ReplyBudget(transport, transport.budgetBytes() / 2);
     }
 
-    public void put(ProcessId from, FragmentMessage.Put put) {
+    /**
+     * @param isReplacement see {@link FragmentMessage.Replace}
+     */
+    public void put(ProcessId from, FragmentMessage.Put put, boolean isReplacement) {
         ChunkDevice device = working(put.device(), put.home());
         Blocks blocks = put.blocks();
         if (device == null
-                || !device.space().writable()
+                || !(isReplacement || rules.hasHeadroom(device.space()))
                 || blocks.count() == 0
                 || blocks.firstMismatch() >= 0) {
             reply(from, put.id(), Status.UNAVAILABLE, 0);

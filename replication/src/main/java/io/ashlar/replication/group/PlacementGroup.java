@@ -552,7 +552,9 @@ public final class PlacementGroup {
         if (removal.isDropped()) {
             location.placeAnew();
         }
-        if (location.leaveSlowDevice() || location.leaveWrongClass()) {
+        if (location.leaveSlowDevice()
+                || location.leaveWrongClass()
+                || (follower.lacksSpace() && location.leaveFullDevice())) {
             follower.onDeviceSwitched();
             replica.onDeviceSwitched();
             return;
@@ -561,6 +563,7 @@ public final class PlacementGroup {
             environment.joinDelay().end();
         }
         if (location.isEmptyOnWrongClass()
+                || follower.waitsForSpace(now)
                 || environment.isKeptOut(id, environment.self().node(), device.id())
                 || environment
                         .joinDelay()

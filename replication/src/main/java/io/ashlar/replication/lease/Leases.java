@@ -41,6 +41,11 @@ public final class Leases {
         /** Those of its devices that are not writable; empty if it has not said which. */
         List<DeviceId> fullDevices = List.of();
 
+        /** Its devices without headroom, as of its last reply, and as announced for its next. */
+        List<DeviceId> lowDevices = List.of();
+
+        List<DeviceId> nextLowDevices = List.of();
+
         boolean isolated;
         long answeredNanos = NEVER;
         int takeovers;
@@ -103,6 +108,8 @@ public final class Leases {
                         ? peer(from)
                         : byNode.computeIfAbsent(from.node(), n -> new Peer());
         peer.freePercent = answer.freePercent();
+        peer.lowDevices = peer.nextLowDevices;
+        peer.nextLowDevices = List.of();
         if (peer.freePercent > 0) {
             peer.fullDevices = List.of();
         }
@@ -153,6 +160,22 @@ public final class Leases {
 
     public synchronized void onFullDevices(ProcessId from, List<DeviceId> devices) {
         peer(from).fullDevices = devices;
+    }
+
+    public synchronized void onLowDevices(ProcessId from, List<DeviceId> devices) {
+        peer(from).nextLowDevices = devices;
+    }
+
+    /** Whether the process last reported that the device has its headroom. False before that. */
+    public synchronized boolean hasHeadroom(ProcessId member, DeviceId device) {
+        Peer peer = peers.get(member);
+        return peer != null && !peer.answers.isEmpty() && !peer.lowDevices.contains(device);
+    }
+
+    /** The free percentage of the process's fullest device, as last reported. */
+    public synchronized int freePercent(ProcessId member) {
+        Peer peer = peers.get(member);
+        return peer == null ? 100 : peer.freePercent;
     }
 
     /**

@@ -124,4 +124,12 @@ public final class LocalDevices {
                 .map(ChunkDevice::id)
                 .toList();
     }
+
+    /** The working devices that take no more background writes. */
+    public List<DeviceId> withoutHeadroom() {
+        return working().stream()
+                .filter(device -> !device.space().hasHeadroom())
+                .map(ChunkDevice::id)
+                .toList();
+    }
 }

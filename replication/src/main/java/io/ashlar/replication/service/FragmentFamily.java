@@ -37,7 +37,7 @@ final class FragmentFamily implements MessageFamily {
             GroupEnvironment environment, LocalDevices devices, LocalGroups groups, Shard shard) {
         metadata = environment.metadata();
         client = environment.coding().fragments();
-        store = new FragmentStore(environment.transport(), devices::device);
+        store = new FragmentStore(environment.transport(), environment.rules(), devices::device);
         this.devices = devices;
         this.groups = groups;
         this.shard = shard;
@@ -80,7 +80,8 @@ final class FragmentFamily implements MessageFamily {
     @Override
     public void receive(ProcessId from, PeerMessage message) {
         switch ((FragmentMessage) message) {
-            case FragmentMessage.Put put -> store.put(from, put);
+            case FragmentMessage.Put put -> store.put(from, put, false);
+            case FragmentMessage.Replace(var put) -> store.put(from, put, true);
             case FragmentMessage.Get get -> store.get(from, get);
             case FragmentMessage.Delete delete -> store.delete(delete);
             case FragmentMessage.Offer offer -> onOffer(from, offer);

@@ -439,6 +439,7 @@ public final class ReplicationNode implements BlockGroups {
                 case LeaseMessage.Working report ->
                         environment.tieBreak().onReport(from.node(), report);
                 case LeaseMessage.FullDevices(var full) -> leases.onFullDevices(from, full);
+                case LeaseMessage.LowDevices(var low) -> leases.onLowDevices(from, low);
                 case LeaseMessage.HeartbeatReply answer -> {
                     leases.onAnswer(from, answer);
                     latencies.onHeartbeatReply(from, answer);
@@ -453,6 +454,10 @@ public final class ReplicationNode implements BlockGroups {
             if (freePercent == 0 && environment.metadata().state().versions().active() >= 3) {
                 transport.send(
                         Lane.LIVENESS, from.node(), new LeaseMessage.FullDevices(devices.full()));
+            }
+            List<DeviceId> low = devices.withoutHeadroom();
+            if (!low.isEmpty() && environment.metadata().state().versions().active() >= 4) {
+                transport.send(Lane.LIVENESS, from.node(), new LeaseMessage.LowDevices(low));
             }
             leases.onHeartbeat(from, heartbeat, newestConfigIndex(), freePercent)
                     .ifPresent(answer -> transport.send(Lane.LIVENESS, from.node(), answer));

@@ -4,6 +4,7 @@ import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.PgId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
@@ -16,7 +17,7 @@ import java.util.List;
 /** Messages between a group's primary and the nodes that hold its fragments (ADR 45). */
 public sealed interface FragmentMessage extends PeerMessage {
     int FIRST_TYPE = 0x0601;
-    int LAST_TYPE = 0x0605;
+    int LAST_TYPE = 0x0606;
 
     /** Maximum fragments in a list. */
     int FRAGMENTS_MAX = 1024;
@@ -55,6 +56,34 @@ public sealed interface FragmentMessage extends PeerMessage {
         @Override
         public int selfCheckedBytes() {
             return blocks.data().length();
+        }
+    }
+
+    /**
+     * A put that may use the device's headroom, because the same change of the map frees at least
+     * as much there.
+     */
+    record Replace(Put put) implements FragmentMessage {
+        static final int TYPE = 0x0606;
+
+        @Override
+        public int type() {
+            return TYPE;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(4).wire();
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            put.encode(out);
+        }
+
+        @Override
+        public int selfCheckedBytes() {
+            return put.selfCheckedBytes();
         }
     }
 
@@ -143,13 +172,8 @@ public sealed interface FragmentMessage extends PeerMessage {
 
     static FragmentMessage decode(int type, ByteBuf in) {
         return switch (type) {
-            case Put.TYPE ->
-                    new Put(
-                            Wire.readLong(in),
-                            readDevice(in),
-                            readHome(in),
-                            Codec.readChunk(in),
-                            Codec.readBlocks(in));
+            case Put.TYPE -> readPut(in);
+            case Replace.TYPE -> new Replace(readPut(in));
             case Get.TYPE ->
                     new Get(
                             Wire.readLong(in),
@@ -170,6 +194,15 @@ public sealed interface FragmentMessage extends PeerMessage {
                             Codec.readBlocks(in));
             default -> throw new WireFormatException("message type " + type);
         };
+    }
+
+    private static Put readPut(ByteBuf in) {
+        return new Put(
+                Wire.readLong(in),
+                readDevice(in),
+                readHome(in),
+                Codec.readChunk(in),
+                Codec.readBlocks(in));
     }
 
     private static void writeHead(ByteBuf out, long id, DeviceId device, PgId pg) {

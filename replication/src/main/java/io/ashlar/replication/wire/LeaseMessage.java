@@ -14,7 +14,7 @@ import java.util.List;
 /** A lease message between two processes, on the liveness lane. */
 public sealed interface LeaseMessage extends PeerMessage {
     int FIRST_TYPE = 0x0201;
-    int LAST_TYPE = 0x0204;
+    int LAST_TYPE = 0x0205;
 
     /**
      * A heartbeat, which requests a reply.
@@ -136,19 +136,49 @@ public sealed interface LeaseMessage extends PeerMessage {
 
         @Override
         public void encode(ByteBuf out) {
-            out.writeInt(devices.size());
-            devices.forEach(device -> Wire.writeUuid(out, device.value()));
+            writeDevices(out, devices);
+        }
+    }
+
+    /**
+     * Precedes each reply of a process that has devices without headroom.
+     *
+     * @param devices those that have none
+     */
+    record LowDevices(List<DeviceId> devices) implements LeaseMessage {
+        static final int TYPE = 0x0205;
+
+        public LowDevices {
+            devices = List.copyOf(devices);
         }
 
-        static FullDevices decode(ByteBuf in) {
-            List<DeviceId> devices = new ArrayList<>();
-            for (int i = Wire.readCount(in, Limits.DEVICES_PER_NODE_MAX, 2 * Long.BYTES);
-                    i > 0;
-                    i--) {
-                devices.add(new DeviceId(Wire.readUuid(in)));
-            }
-            return new FullDevices(devices);
+        @Override
+        public int type() {
+            return TYPE;
         }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(4).wire();
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            writeDevices(out, devices);
+        }
+    }
+
+    private static void writeDevices(ByteBuf out, List<DeviceId> devices) {
+        out.writeInt(devices.size());
+        devices.forEach(device -> Wire.writeUuid(out, device.value()));
+    }
+
+    private static List<DeviceId> readDevices(ByteBuf in) {
+        List<DeviceId> devices = new ArrayList<>();
+        for (int i = Wire.readCount(in, Limits.DEVICES_PER_NODE_MAX, 2 * Long.BYTES); i > 0; i--) {
+            devices.add(new DeviceId(Wire.readUuid(in)));
+        }
+        return devices;
     }
 
     private static void writeNodes(ByteBuf out, List<NodeId> nodes) {
@@ -189,7 +219,8 @@ public sealed interface LeaseMessage extends PeerMessage {
                             Wire.readLong(in),
                             Math.min(100, Wire.readByte(in)));
             case Working.TYPE -> new Working(readNodes(in));
-            case FullDevices.TYPE -> FullDevices.decode(in);
+            case FullDevices.TYPE -> new FullDevices(readDevices(in));
+            case LowDevices.TYPE -> new LowDevices(readDevices(in));
             default -> throw new WireFormatException("no lease message of type " + type);
         };
     }

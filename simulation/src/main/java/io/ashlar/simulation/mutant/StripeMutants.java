@@ -58,7 +58,12 @@ final class StripeMutants {
                             PgRules.Rule.LAYOUT_COMPLETE,
                             "a device stops being a holder before its fragments have moved",
                             Scenario.MOVED_STRIPES,
-                            50));
+                            50),
+                    Mutant.of(
+                            PgRules.Rule.HEADROOM,
+                            "background work fills a disk until hosts' writes are refused",
+                            Scenario.COMBINED,
+                            60));
 
     private StripeMutants() {}
 }

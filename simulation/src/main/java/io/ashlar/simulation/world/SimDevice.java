@@ -39,8 +39,6 @@ import java.util.function.Supplier;
  * different groups in any; a sync covers what was applied when it begins.
  */
 public final class SimDevice implements ChunkDevice {
-    private static final long CAPACITY_BYTES = 1L << 40;
-
     private record Batch(
             List<StoreOp> ops, boolean cached, Executor executor, Consumer<WriteResult> done) {
         PgId pg() {
@@ -59,6 +57,9 @@ public final class SimDevice implements ChunkDevice {
 
     /** Groups with a rejected log entry; their later entries are rejected too. */
     private final Set<PgId> withGap = new HashSet<>();
+
+    /** The blocks of copies that are not applied yet, which count as used. */
+    private long queuedBlocks;
 
     private long readingBytes;
     private boolean syncing;
@@ -114,6 +115,10 @@ public final class SimDevice implements ChunkDevice {
         for (StoreOp op : ops) {
             Check.argument(op.pg().equals(pg), "a batch of %s and %s", pg, op.pg());
         }
+        if (disk.limitBlocks() != SimDisk.UNLIMITED) {
+            disk.submissions().onSubmitted(disk, space(), ops);
+        }
+        queuedBlocks += copiedBlocks(ops);
         ArrayDeque<Batch> queue = waiting.computeIfAbsent(pg, _ -> new ArrayDeque<>());
         queue.add(new Batch(List.copyOf(ops), cached, executor, sampler.wrap(done)));
         if (queue.size() == 1) {
@@ -136,6 +141,7 @@ public final class SimDevice implements ChunkDevice {
         int budget = 1 + disk.random().nextInt(4);
         while (budget-- > 0 && !queue.isEmpty()) {
             Batch batch = queue.poll();
+            queuedBlocks -= copiedBlocks(batch.ops);
             String failure = disk.failure();
             if (failure != null) {
                 decided.add(new Decided(batch, new WriteResult.Failed(failure)));
@@ -163,7 +169,7 @@ public final class SimDevice implements ChunkDevice {
         boolean appends = batch.ops.stream().anyMatch(StoreOp.Append.class::isInstance);
         boolean hasGap =
                 withGap.contains(batch.pg()) && !disk.has(SimDisk.Flaw.TAKES_WHAT_FOLLOWS_A_GAP);
-        if ((appends && hasGap) || (disk.isFull() && grows(batch))) {
+        if ((appends && hasGap) || (disk.isFull() && grows(batch)) || exceedsLimit(batch)) {
             if (appends) {
                 withGap.add(batch.pg());
             }
@@ -180,10 +186,31 @@ public final class SimDevice implements ChunkDevice {
         return decided.stream().anyMatch(each -> each.batch.pg().equals(pg));
     }
 
+    /** As on a real device, copies may take the first part of the reserve. */
+    private boolean exceedsLimit(Batch batch) {
+        long blocks = copiedBlocks(batch.ops);
+        return blocks > 0
+                && disk.limitBlocks() != SimDisk.UNLIMITED
+                && blocks > disk.availableBlocks() + SimDisk.HEADROOM_BLOCKS;
+    }
+
+    private static long copiedBlocks(List<StoreOp> ops) {
+        long blocks = 0;
+        for (StoreOp op : ops) {
+            if (op instanceof StoreOp.Copy copy) {
+                blocks += copy.blocks().bytesSet() / Sizes.BLOCK_BYTES;
+            }
+        }
+        return blocks;
+    }
+
+    /** A real device keeps pages for stripe maps. */
     private static boolean grows(Batch batch) {
         for (StoreOp op : batch.ops) {
             if (op instanceof StoreOp.Copy
-                    || (op instanceof StoreOp.Append append && append.blocks().count() > 0)) {
+                    || (op instanceof StoreOp.Append append
+                            && append.blocks().count() > 0
+                            && !append.entry().range().chunk().isStripeMap())) {
                 return true;
             }
         }
@@ -333,14 +360,16 @@ public final class SimDevice implements ChunkDevice {
 
     @Override
     public Space space() {
-        long used = disk.cachedBlockCount() * Sizes.BLOCK_BYTES;
+        long blocks = disk.cachedBlockCount() + queuedBlocks;
+        long size = (disk.limitBlocks() + SimDisk.RESERVE_BLOCKS) * Sizes.BLOCK_BYTES;
+        long used = Math.min(size, blocks * Sizes.BLOCK_BYTES);
         return new Space(
-                CAPACITY_BYTES,
-                CAPACITY_BYTES,
+                size,
+                size,
                 used,
-                0,
-                !disk.isNearlyFull(),
-                new Space.FileSystem(used, CAPACITY_BYTES - used));
+                SimDisk.RESERVE_BLOCKS * Sizes.BLOCK_BYTES,
+                !disk.isNearlyFull() && blocks < disk.limitBlocks(),
+                new Space.FileSystem(used, size - used));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ashlar.simulation.world;
 
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkLayers;
+import io.ashlar.chunkstore.Space;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
@@ -9,6 +10,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.common.Sizes;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.split.Layout;
 import java.util.ArrayDeque;
@@ -26,6 +28,15 @@ import org.jspecify.annotations.Nullable;
  * durable data and a prefix of the unsynced batches.
  */
 public final class SimDisk {
+    /** The blocks that a disk has for data, unless it is {@linkplain #limitTo limited}. */
+    public static final long UNLIMITED = 1L << 28;
+
+    /** The headroom of a limited disk. As on a real one, it exceeds any single write. */
+    public static final long HEADROOM_BLOCKS = 24;
+
+    /** Only log entries and replacements of fragments use the reserve. */
+    static final long RESERVE_BLOCKS = 4 * HEADROOM_BLOCKS;
+
     /**
      * The disk's latencies.
      *
@@ -81,6 +92,11 @@ public final class SimDisk {
         }
     }
 
+    /** Sees every batch when a process submits it, with the space that the device reports. */
+    public interface Submissions {
+        void onSubmitted(SimDisk disk, Space space, List<StoreOp> batch);
+    }
+
     private final SimWorld world;
     private final SimRandom random;
     private final Settings settings;
@@ -95,6 +111,10 @@ public final class SimDisk {
     private long readBytesPeak;
     private boolean full;
     private boolean nearlyFull;
+    private long limitBlocks = UNLIMITED;
+    private long weightBytes = UNLIMITED * Sizes.BLOCK_BYTES;
+    private long hadHeadroomNanos;
+    private Submissions submissions = (_, _, _) -> {};
     private @Nullable String failure;
 
     public SimDisk(SimWorld world, Settings settings, NodeId node, DeviceId id, Observer observer) {
@@ -159,7 +179,9 @@ public final class SimDisk {
     /** Writes a batch to the page cache; it is not yet durable. */
     void apply(List<StoreOp> batch) {
         observer.applied(this, batch);
+        noteSpace();
         applyTo(cached, batch);
+        noteSpace();
         unsynced.add(batch);
     }
 
@@ -241,6 +263,53 @@ public final class SimDisk {
         if (isNearlyFull()) {
             world.spaceIsShort();
         }
+    }
+
+    /** Hosts' writes are refused once it stores this many blocks. */
+    public void limitTo(long blocks) {
+        noteSpace();
+        limitBlocks = blocks;
+        if (blocks != UNLIMITED) {
+            world.spaceIsShort();
+        }
+    }
+
+    long limitBlocks() {
+        return limitBlocks;
+    }
+
+    /** Sets the size that its node registers, in proportion to a limit of this many blocks. */
+    public void weighAs(long blocks) {
+        weightBytes = blocks << 32;
+    }
+
+    public long weightBytes() {
+        return weightBytes;
+    }
+
+    /** The blocks that it takes until its limit; negative beyond that. */
+    public long availableBlocks() {
+        return limitBlocks - cachedBlockCount();
+    }
+
+    /** For how long it has been within the headroom of its limit. */
+    public long nanosWithoutHeadroom() {
+        noteSpace();
+        return world.nowNanos() - hadHeadroomNanos;
+    }
+
+    private void noteSpace() {
+        if (limitBlocks == UNLIMITED || availableBlocks() > HEADROOM_BLOCKS) {
+            hadHeadroomNanos = world.nowNanos();
+        }
+    }
+
+    public void observe(Submissions only) {
+        submissions = only;
+    }
+
+    Submissions submissions() {
+        return submissions;
     }
 
     boolean has(Flaw flaw) {

@@ -275,6 +275,13 @@ public record PendingWrite(
         return false;
     }
 
+    /** Whether it rewrites a stripe map, which precedes the deletion of encoded data. */
+    boolean rewritesStripeMap() {
+        return !ops.isEmpty()
+                && ops.getFirst() instanceof StoreOp.Append append
+                && append.entry().range().chunk().isStripeMap();
+    }
+
     /** Whether it is likely to leave much garbage on the disk. */
     boolean removesMuch() {
         for (StoreOp op : ops) {

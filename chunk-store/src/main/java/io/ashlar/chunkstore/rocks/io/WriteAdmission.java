@@ -19,6 +19,7 @@ import org.rocksdb.RocksDBException;
  *   <li>Log entries with contents also need pages. Primaries stop sending them when the device is
  *       not writable; what still arrives was in flight or reconciles a group, and refusing it would
  *       take the replica out of service.
+ *   <li>The last pages are for stripe maps, since encoded data is freed by rewriting those.
  *   <li>Copies must also leave the reserve and the spare pages untouched.
  * </ul>
  */
@@ -39,6 +40,9 @@ public final class WriteAdmission {
 
     /** Other writes leave {@code 1 / HEADROOM_PART} free for group drops, which free the most. */
     private static final int HEADROOM_PART = 32;
+
+    /** The size of the largest stripe map. */
+    private static final int MAP_PAGES = 256;
 
     private final PayloadStore payloads;
     private final SpaceGauge gauge;
@@ -78,7 +82,10 @@ public final class WriteAdmission {
                         && compressedPools.test(pg.pool())
                         && gauge.hasSpaceForCompressed(write.bytes());
         int journalBytes = journalBytes(write, isCompressed, commitBytes);
-        if (!isFirst && !payloads.fits(journalBytes)) {
+        // The pages that a commit frees are available to the next.
+        if (!isFirst
+                && (!payloads.fits(journalBytes)
+                        || (write.rewritesStripeMap() && !payloads.ensure(write.blocks())))) {
             return Decision.NEXT_COMMIT;
         }
         if (!checkpoints.awaitJournalSpace(journalBytes)
@@ -115,6 +122,6 @@ public final class WriteAdmission {
                 return false;
             }
         }
-        return payloads.ensure(write.blocks());
+        return payloads.ensure(write.blocks() + (write.rewritesStripeMap() ? 0 : MAP_PAGES));
     }
 }

@@ -30,6 +30,12 @@ public interface PrimaryTerm {
     /** Whether the group accepts background writes. */
     boolean acceptsBackgroundWrites();
 
+    /**
+     * Whether it also accepts background writes that take space for good: all members' devices have
+     * their headroom, as last reported (docs/protocol.md, "Full devices").
+     */
+    boolean hasHeadroom();
+
     /** Whether all members' devices are writable, as last reported. */
     boolean isWritable();
 

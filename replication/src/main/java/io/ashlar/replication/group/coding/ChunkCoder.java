@@ -69,7 +69,7 @@ final class ChunkCoder {
     private final NavigableMap<Long, BitSet> encoded;
     private final List<Stripe> rewritten = new ArrayList<>();
     private final LiveBlocks ofStripes = new LiveBlocks();
-    private final LiveBlocks ofReplica = new LiveBlocks();
+    private LiveBlocks ofReplica = new LiveBlocks();
 
     /** Replicated blocks that a stripe has already: a former primary did not get to trim them. */
     private final TreeMap<Long, BitSet> duplicates = new TreeMap<>();
@@ -226,7 +226,12 @@ final class ChunkCoder {
 
     private void store() {
         int count = ofStripes.count() + ofReplica.count();
-        if (code != null && count >= Math.min(STRIPE_BLOCKS_MIN, chunkBlocks() / 4)) {
+        // A small stripe frees space on every device, whereas replicas need some.
+        int countMin =
+                rewritten.isEmpty() || term.primary.hasHeadroom()
+                        ? Math.min(STRIPE_BLOCKS_MIN, chunkBlocks() / 4)
+                        : 1;
+        if (code != null && count >= countMin) {
             encode(code);
         } else if (!rewritten.isEmpty()) {
             decode();
@@ -241,12 +246,25 @@ final class ChunkCoder {
         all.addAll(ofReplica);
         Deque<LiveBlocks.Packed> packed = new ArrayDeque<>(all.pack(with));
         if (fits(with, packed)) {
+            noteFreedSpace();
             encode(with, packed, new ArrayList<>());
         } else if (rewritten.isEmpty()) {
             done.accept(Outcome.SETTLED);
         } else {
             decode();
         }
+    }
+
+    private void noteFreedSpace() {
+        for (Stripe stripe : rewritten) {
+            stripe.fragments()
+                    .forEach(each -> writes.willFree(each.device(), stripe.fragmentBlocks()));
+        }
+        term.primary
+                .config()
+                .members()
+                .values()
+                .forEach(member -> writes.willFree(member.device(), ofReplica.count()));
     }
 
     /** A map is written by one entry, and lies within its chunk. */
@@ -282,8 +300,7 @@ final class ChunkCoder {
                                     fragments,
                                     stored -> {
                                         if (stored == null) {
-                                            writes.end(chunk.map());
-                                            done.accept(Outcome.FAILED);
+                                            onNotStored();
                                         } else {
                                             added.add(
                                                     new Stripe(
@@ -295,6 +312,17 @@ final class ChunkCoder {
                                         }
                                     });
                         });
+    }
+
+    /** Without the replicated blocks, the new stripes may fit in the space of the former ones. */
+    private void onNotStored() {
+        writes.end(chunk.map());
+        if (rewritten.isEmpty() || ofReplica.count() == 0) {
+            done.accept(Outcome.FAILED);
+        } else {
+            ofReplica = new LiveBlocks();
+            store();
+        }
     }
 
     private void onEncoded(boolean isCommitted) {
@@ -324,7 +352,7 @@ final class ChunkCoder {
     }
 
     private void decode() {
-        if (!term.primary.acceptsBackgroundWrites()) {
+        if (!term.primary.hasHeadroom()) {
             done.accept(Outcome.FAILED);
             return;
         }

@@ -101,7 +101,7 @@ final class Encoding {
         PoolCoding coding = term.group.coding();
         if (!term.mayWork()
                 || !coding.canEncode()
-                || !term.primary.acceptsBackgroundWrites()
+                || term.primary.config().members().size() < term.group.inSyncMin()
                 || term.environment.copies().catchUps() > 0) {
             return false;
         }

@@ -2,6 +2,7 @@ package io.ashlar.replication.group.coding;
 
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.DeviceId;
 import io.ashlar.metadata.cluster.FragmentLayout.Target;
 import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.replication.PgRules.Rule;
@@ -13,8 +14,10 @@ import io.ashlar.replication.group.shared.FragmentClient;
 import io.ashlar.replication.wire.FragmentMessage;
 import io.ashlar.replication.wire.FragmentMessage.Status;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -32,11 +35,25 @@ final class FragmentWrites {
     final FragmentPlacement placement;
     private final List<Fragment> sent = new ArrayList<>();
 
+    /** The blocks that the change frees on each device, less those that it has sent there. */
+    private final Map<DeviceId, Integer> freedBlocks = new HashMap<>();
+
     FragmentWrites(CodingTerm term, ChunkId chunk) {
         this.term = term;
         this.chunk = chunk;
         coding = term.group.coding();
         placement = new FragmentPlacement(coding.layout(), chunk);
+    }
+
+    /** Notes that the change frees blocks of a device, which its fragments may use. */
+    void willFree(DeviceId device, int blocks) {
+        freedBlocks.merge(device, blocks, Integer::sum);
+    }
+
+    /** Whether the change frees as much on the device as it stores there, with these blocks. */
+    private boolean takeFreed(DeviceId device, int blocks) {
+        return freedBlocks.merge(device, -blocks, Integer::sum) >= 0
+                && term.group.view().versions().active() >= 4;
     }
 
     /**
@@ -75,15 +92,19 @@ final class FragmentWrites {
         sent.add(fragment);
         term.writing.add(fragment.number());
         boolean waits = term.environment.rules().has(Rule.FRAGMENTS_STORED);
+        boolean isReplacement = takeFreed(target.device(), blocks.count());
         client.ask(
                 target.device(),
-                id ->
-                        new FragmentMessage.Put(
-                                id,
-                                target.device(),
-                                term.group.fragmentHome(),
-                                chunk.in(fragment.number()),
-                                blocks),
+                id -> {
+                    var put =
+                            new FragmentMessage.Put(
+                                    id,
+                                    target.device(),
+                                    term.group.fragmentHome(),
+                                    chunk.in(fragment.number()),
+                                    blocks);
+                    return isReplacement ? new FragmentMessage.Replace(put) : put;
+                },
                 FragmentClient.BACKGROUND_NANOS,
                 term.group.shard(),
                 reply -> {
@@ -157,6 +178,7 @@ final class FragmentWrites {
     /** Deletes the fragments that the map does not name. */
     void end(StripeMap map) {
         sent.forEach(fragment -> term.writing.remove(fragment.number()));
+        freedBlocks.clear();
         sent.removeAll(map.fragments());
         term.maps.delete(chunk, sent);
     }

@@ -189,8 +189,7 @@ final class StripeAudit {
             } else {
                 done.accept(true);
             }
-        } else if (coding.code().isEmpty()
-                && term.environment.freePercent().getAsInt() < PoolCoding.LOW_SPACE_PERCENT) {
+        } else if (coding.code().isEmpty() && !term.primary.hasHeadroom()) {
             repair(id, false, _ -> done.accept(false));
         } else {
             encoding.code(

@@ -223,6 +223,7 @@ final class StripeRepair {
                         return;
                     }
                     movedBytes += blocks.data().length();
+                    writes.willFree(stripe.fragments().get(fragment).device(), blocks.count());
                     writes.store(
                             blocks,
                             candidates,
@@ -234,6 +235,10 @@ final class StripeRepair {
                                             .counters()
                                             .replacedFragmentBytes
                                             .add(blocks.data().length());
+                                } else {
+                                    writes.willFree(
+                                            stripe.fragments().get(fragment).device(),
+                                            -blocks.count());
                                 }
                                 next.run();
                             });

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Copies a group's chunks to the initially empty target of a {@link Mirror}, at the rate of the
@@ -60,6 +61,7 @@ final class ChunkCopier {
     private final GroupEnvironment environment;
     private final ChunkDevice source;
     private final Mirror mirror;
+    private final BooleanSupplier mayStore;
     private final Runnable onCopied;
     private final ArrayDeque<ChunkId> chunks = new ArrayDeque<>();
     private final ArrayDeque<BlockRange> ranges = new ArrayDeque<>();
@@ -72,6 +74,7 @@ final class ChunkCopier {
     private long copiedBytes;
 
     /**
+     * @param mayStore whether the target has space; if not, it stops this copier
      * @param onCopied called once all chunks are durable on the target
      */
     ChunkCopier(
@@ -79,7 +82,9 @@ final class ChunkCopier {
             GroupEnvironment environment,
             ChunkDevice source,
             Mirror mirror,
+            BooleanSupplier mayStore,
             Runnable onCopied) {
+        this.mayStore = mayStore;
         this.group = group;
         this.environment = environment;
         this.source = source;
@@ -175,7 +180,11 @@ final class ChunkCopier {
             piece.overwritten.clear();
         }
         switch (result) {
-            case ReadResult.Ok(Blocks blocks) -> store(piece, copiesOf(piece, blocks));
+            case ReadResult.Ok(Blocks blocks) -> {
+                if (blocks.bytesSet() == 0 || mayStore.getAsBoolean()) {
+                    store(piece, copiesOf(piece, blocks));
+                }
+            }
             case ReadResult.Corrupt damage -> store(piece, splitAt(piece, damage));
             case ReadResult.Failed _ -> stop(); // the group leaves the device, and ends the move
         }

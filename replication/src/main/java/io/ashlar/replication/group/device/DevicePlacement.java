@@ -158,7 +158,8 @@ public final class DevicePlacement {
             PgId pg, ChunkDevice former, Predicate<ChunkDevice> isEligible, ControlState state) {
         List<ChunkDevice> writable =
                 devices.stream()
-                        .filter(device -> device.failure().isEmpty() && device.space().writable())
+                        .filter(device ->
+                                device.failure().isEmpty() && device.space().hasHeadroom())
                         .filter(device -> isOfClass(pg, device, state))
                         .filter(isEligible)
                         .toList();
@@ -194,6 +195,7 @@ public final class DevicePlacement {
                 .min(
                         Comparator.comparing((Load load) -> !isOfClass(pg, load.device(), state))
                                 .thenComparing(Load::isFull)
+                                .thenComparing(load -> !load.device().space().hasHeadroom())
                                 .thenComparing(load -> isSlow.test(load.device().id()))
                                 .thenComparing(Load::isDraining)
                                 .thenComparingDouble(Load::groupsPerByte))

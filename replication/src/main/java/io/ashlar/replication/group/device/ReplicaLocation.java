@@ -122,14 +122,16 @@ public final class ReplicaLocation {
     }
 
     /**
-     * Switches a learner whose device is full to another device, since it cannot become a member
-     * and move. The replica must then be reloaded. Its former data is kept until it is a member.
+     * Switches a learner whose device has no headroom to another device, since it cannot become a
+     * member and move. The replica must then be reloaded. Its former data is kept until it is a
+     * member.
      */
     public boolean leaveFullDevice() {
         if (replica.learnState() == null
                 || !replica.mayDrop()
+                || replica.hasWritesInFlight()
                 || !isQuiet()
-                || device.space().writable()) {
+                || device.space().hasHeadroom()) {
             return false;
         }
         Optional<ChunkDevice> other =

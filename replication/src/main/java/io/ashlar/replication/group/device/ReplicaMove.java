@@ -73,7 +73,9 @@ final class ReplicaMove implements Mirror.Listener {
         this.epoch = epoch;
         this.done = done;
         this.mirror = device.mirrorTo(target, environment.rules().has(Rule.MOVE_MIRRORED), this);
-        this.copier = new ChunkCopier(group, environment, device, mirror, this::onCopied);
+        this.copier =
+                new ChunkCopier(
+                        group, environment, device, mirror, this::checkSpace, this::onCopied);
     }
 
     /** Until the copy is complete, the target is marked like a learner that may lack any block. */
@@ -102,6 +104,15 @@ final class ReplicaMove implements Mirror.Listener {
     @Override
     public void onRefused(ChunkDevice refusing) {
         cancel("device " + refusing.id() + " is full or has failed");
+    }
+
+    /** Cancels the move unless the target has its headroom. */
+    private boolean checkSpace() {
+        boolean fits = environment.rules().hasHeadroom(target.space());
+        if (!fits) {
+            cancel("device " + target.id() + " has too little free space");
+        }
+        return fits;
     }
 
     private void onCopied() {

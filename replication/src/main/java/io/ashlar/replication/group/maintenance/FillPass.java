@@ -150,7 +150,7 @@ final class FillPass {
         if (isClosed || own.nextClearBit(piece.first()) >= piece.end()) {
             pieces.removeFirst();
             next();
-        } else if (!primary.acceptsBackgroundWrites()) {
+        } else if (!primary.hasHeadroom()) {
             retryLater();
         } else {
             bases.fetch(base, piece, false, result -> onFetched(piece, result));

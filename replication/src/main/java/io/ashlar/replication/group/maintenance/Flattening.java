@@ -211,9 +211,9 @@ public final class Flattening implements MaintenanceTask {
             done.run();
             return;
         }
-        if (!primary.acceptsBackgroundWrites()) {
+        if (!primary.hasHeadroom()) {
             LOG.info(
-                    "{}: flattening {} is paused until the group accepts writes",
+                    "{}: flattening {} is paused until the group accepts writes and has free space",
                     group.id(),
                     volume);
             job = null;

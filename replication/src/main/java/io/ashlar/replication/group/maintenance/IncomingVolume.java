@@ -297,8 +297,16 @@ public final class IncomingVolume implements MaintenanceTask {
                 return;
             }
             var cipher = environment.ciphers().of(record());
-            if (cipher == null || !primary.acceptsBackgroundWrites()) {
-                abort(cipher == null ? "its key is missing" : "the group is not accepting writes");
+            // The hosts wait for the last layer.
+            boolean mayWrite =
+                    PoolMoves.isHeld(group.view(), record())
+                            ? primary.acceptsBackgroundWrites()
+                            : primary.hasHeadroom();
+            if (cipher == null || !mayWrite) {
+                abort(
+                        cipher == null
+                                ? "its key is missing"
+                                : "the group is degraded or lacks space");
                 return;
             }
             gate.acquire(

@@ -6,6 +6,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.wire.GroupMessage.ReconcileReply;
@@ -143,6 +144,22 @@ final class Members {
                 || member == null
                 || node.classOf(other).isEmpty()
                 || node.classOf(other).equals(node.classOf(member.device()));
+    }
+
+    /** Whether all secondaries' devices have their headroom, as last reported. */
+    boolean haveHeadroom() {
+        PgConfig config = group.view().placementGroups().get(group.id());
+        boolean areNamed = group.view().versions().active() >= 4;
+        return config != null
+                && config.members().values().stream()
+                        .filter(member -> secondaries.containsKey(member.node()))
+                        .allMatch(member ->
+                                areNamed
+                                        ? environment
+                                                .leases()
+                                                .hasHeadroom(member.process(), member.device())
+                                        : environment.leases().freePercent(member.process())
+                                                >= PoolCoding.LOW_SPACE_PERCENT);
     }
 
     /** Whether all secondaries' devices are writable, as last reported. */

@@ -864,6 +864,13 @@ public final class Primary implements PrimaryTerm {
     }
 
     @Override
+    public boolean hasHeadroom() {
+        return acceptsBackgroundWrites()
+                && environment.rules().hasHeadroom(replica.device().space())
+                && (members.haveHeadroom() || !environment.rules().has(Rule.HEADROOM));
+    }
+
+    @Override
     public boolean isWritable() {
         return replica.device().space().writable() && members.areWritable();
     }

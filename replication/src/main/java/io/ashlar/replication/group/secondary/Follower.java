@@ -8,6 +8,7 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.replica.GroupContext;
@@ -29,8 +30,10 @@ import io.ashlar.replication.wire.GroupMessage.ReconcileReply;
 import io.ashlar.replication.wire.GroupMessage.ReconcileRequest;
 import io.ashlar.replication.wire.ScrubMessage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -43,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * Owned by the group's shard.
  */
 public final class Follower {
+    private static final long SPACE_RETRY_NANOS = 60_000_000_000L;
+
     /** The term being followed. {@code next} is 0 until the term's first entry arrives. */
     static final class FollowedTerm {
         final ProcessId primary;
@@ -51,6 +56,12 @@ public final class Follower {
 
         /** The first sequence number that this process may append itself. */
         final long first;
+
+        /** Whether the catch-up starts from nothing, so that its copies need headroom. */
+        boolean isRebuild;
+
+        /** The chunks that the replica has already; listed only if the device lacks headroom. */
+        final Set<ChunkId> stored = new HashSet<>();
 
         boolean isCaughtUp;
         long next;
@@ -84,6 +95,9 @@ public final class Follower {
 
     private boolean inspecting;
 
+    /** Whether the last catch-up ended for lack of space. */
+    private boolean lackedSpace;
+
     /** Whether the replica has changed its device, and has not begun to catch up there. */
     private boolean isSwitched;
 
@@ -115,6 +129,23 @@ public final class Follower {
         return following != null
                 && following.learnId != 0
                 && nowNanos - progressNanos < 10 * environment.settings().resendNanos();
+    }
+
+    /** Whether the last catch-up ended for lack of space, and would do so again. */
+    public boolean lacksSpace() {
+        return lackedSpace && !mayGrow();
+    }
+
+    /** Whether a catch-up that lacked space should wait. Another may have less to copy. */
+    public boolean waitsForSpace(long nowNanos) {
+        return nowNanos - progressNanos < SPACE_RETRY_NANOS && lacksSpace();
+    }
+
+    /** Below its minimum of replicas, a group takes neither writes nor trims. */
+    private boolean mayGrow() {
+        PgConfig config = group.view().placementGroups().get(pg);
+        return environment.rules().hasHeadroom(replica.device().space())
+                || (config != null && config.members().size() < group.inSyncMin());
     }
 
     public boolean isLearner() {
@@ -271,6 +302,8 @@ public final class Follower {
                     }
                 };
         long match = start.full() ? 0 : start.match();
+        term.isRebuild = match == 0;
+        lackedSpace = false;
         if (environment.rules().has(Rule.KEEP_DIRTY)) {
             replica.beginLearning(
                     match, new LearnState(match, start.full(), start.dirty()), onStored);
@@ -310,6 +343,9 @@ public final class Follower {
                             });
             return;
         }
+        if (!mayGrow()) {
+            term.stored.addAll(chunks);
+        }
         boolean last = chunks.size() < Inventory.CHUNKS_MAX;
         send(term.primary, new Inventory(pg, term.learnId, last, digests));
         if (!last) {
@@ -325,6 +361,14 @@ public final class Follower {
         progressNanos = environment.clock().nanos();
         if (copy.blocks().firstMismatch() >= 0) {
             following = null;
+            return;
+        }
+        if (term.isRebuild
+                && copy.blocks().bytesSet() > 0
+                && !term.stored.contains(copy.range().chunk())
+                && !mayGrow()) {
+            lackedSpace = true;
+            abortCatchUp(term);
             return;
         }
         int bytes = copy.range().count() * Sizes.BLOCK_BYTES;
