@@ -290,7 +290,13 @@ paths:
         '200': {description: The node, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+        - name: acceptDataLoss
+          in: query
+          description: Give up its fragments, even if they cannot be rebuilt. Needs format version 4.
+          schema: {type: boolean}
       operationId: removeNode
       tags: [nodes]
       summary: Remove an empty, stopped node. A voter's vote moves to another node.

@@ -256,12 +256,18 @@ public final class NodeCommand {
     void remove(
             @Mixin Connection connection,
             @Mixin Confirmation confirmation,
-            @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
+            @Parameters(paramLabel = "NODE", description = "Its id.") int node,
+            @Option(
+                            names = "--accept-data-loss",
+                            description = "Give up its fragments, even if they cannot be rebuilt.")
+                    boolean acceptsDataLoss) {
         confirmation.change(
                 connection,
-                new Confirmation.Action("forget node " + node, false),
+                new Confirmation.Action(
+                        "forget node " + node + (acceptsDataLoss ? " and its fragments" : ""),
+                        acceptsDataLoss),
                 "DELETE",
-                "/v1/nodes/" + node,
+                "/v1/nodes/" + node + (acceptsDataLoss ? "?acceptDataLoss=true" : ""),
                 null,
                 _ -> "node " + node + " removed\n");
     }

@@ -4,6 +4,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.control.views.HealthRules;
+import io.ashlar.metadata.cluster.FragmentRedundancy;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** The fragments of erasure-coded pools. */
@@ -44,24 +46,45 @@ public final class CodingChecks {
     }
 
     private static void checkFragments(Pool pool, HealthRules rules, Consumer<Condition> raise) {
-        SortedSet<String> missing = rules.missingDomains(pool, Set.of());
-        int spare = pool.coding().parityMin() - missing.size();
+        FragmentRedundancy reachable = rules.reachableFragments(pool);
+        SortedSet<String> missing = reachable.missingDomains();
+        String subject = Subjects.pool(pool.name());
         String problem =
-                "pool %s: fragments are missing in failure domains %s"
-                        .formatted(pool.name(), String.join(", ", missing));
-        if (spare < 0) {
+                missing.isEmpty()
+                        ? "pool %s: damaged fragments could not be replaced".formatted(pool.name())
+                        : "pool %s: fragments are missing in failure domains %s"
+                                .formatted(pool.name(), String.join(", ", missing));
+        int spare = Math.max(0, rules.failuresSurvived(pool));
+        if (reachable.isExceeded()) {
             raise.accept(
                     HealthCode.FRAGMENTS_UNAVAILABLE.about(
-                            "pool/" + pool.name(),
+                            subject,
                             problem + ", which is more than its code survives",
                             "bring back the missing nodes or disks, and erase none of them"));
-        } else if (!missing.isEmpty()) {
+        } else if (!missing.isEmpty() || pool.damage().damagedFragments() > 0) {
             raise.accept(
                     HealthCode.FRAGMENTS_DEGRADED.about(
-                            "pool/" + pool.name(),
+                            subject,
                             "%s; its encoded data survives %s more %s"
                                     .formatted(problem, spare, spare == 1 ? "failure" : "failures"),
-                            "bring back the missing nodes or disks, or wait for the rebuild; 'ashlar pool show' has its progress"));
+                            missing.isEmpty()
+                                    ? "free space or add disks, and start the nodes that are down"
+                                    : "bring back the missing nodes or disks, or wait for the rebuild; 'ashlar pool show' has its progress"));
+        }
+        SortedSet<String> unverified =
+                new TreeSet<>(rules.verifiedFragments(pool, Set.of()).missingDomains());
+        unverified.removeAll(missing);
+        if (!unverified.isEmpty()) {
+            raise.accept(
+                    HealthCode.FRAGMENTS_UNVERIFIED.about(
+                            subject,
+                            "pool %s: the fragments in failure domains %s are being verified; %s of %s placement groups are left"
+                                    .formatted(
+                                            pool.name(),
+                                            String.join(", ", unverified),
+                                            pool.inventory().unchecked().size(),
+                                            pool.pgCount()),
+                            "wait, and stop a node only if 'ashlar node ok-to-stop' agrees"));
         }
     }
 

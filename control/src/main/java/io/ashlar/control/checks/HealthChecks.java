@@ -66,6 +66,7 @@ public final class HealthChecks {
         JoinChecks.run(survey, raise);
         LinkChecks.run(survey, raise);
         StorageChecks.run(survey, raise);
+        DamageChecks.run(survey, raise);
         KeyChecks.run(survey, raise);
         SnapshotChecks.run(survey, raise);
         LockChecks.run(survey, raise);

@@ -24,6 +24,7 @@ public enum HealthCode {
     FRAGMENTS_UNAVAILABLE(CRITICAL, "Reads of some erasure-coded data wait, and then fail."),
     FRAGMENTS_DEGRADED(
             WARNING, "Erasure-coded data is available, with less redundancy and slower reads."),
+    FRAGMENTS_UNVERIFIED(WARNING, "They do not count as redundancy until they are verified."),
     ENCODING_BLOCKED(
             WARNING, "No data is encoded or decoded, and lost fragments may stay missing."),
     QUORUM_AT_RISK(WARNING, "If one more voter fails, nothing can change or fail over."),

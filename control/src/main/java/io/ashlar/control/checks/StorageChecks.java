@@ -3,8 +3,6 @@ package io.ashlar.control.checks;
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.metadata.cluster.ScrubMark;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Devices, and what scrubs have found on them. */
@@ -16,26 +14,17 @@ final class StorageChecks {
     private StorageChecks() {}
 
     static void run(ClusterSurvey survey, Consumer<Condition> raise) {
-        SortedMap<String, Integer> lostBlocks = new TreeMap<>();
+
         for (Schemas.Local answer : survey.answers().values()) {
             answer.devices().forEach(device -> checkDevice(answer.node(), device, raise));
             DiskChecks.check(answer.node(), answer.devices(), answer.wallMillis(), raise);
             Schemas.NodeScrub scrub = answer.scrub();
             if (scrub != null) {
-                scrub.unrecoverable()
-                        .forEach(lost -> lostBlocks.merge(lost.volume(), 1, Integer::sum));
+
                 checkConsistency(answer.node(), scrub, raise);
             }
         }
         checkScrubs(survey, raise);
-        lostBlocks.forEach((volume, count) ->
-                raise.accept(
-                        HealthCode.BLOCKS_LOST.about(
-                                Subjects.volume(volume),
-                                "volume %s: %s blocks have no intact replica"
-                                        .formatted(volume, count),
-                                "restore the blocks that 'ashlar scrub status' lists from a"
-                                        + " backup, and scrub the volume again")));
     }
 
     private static void checkScrubs(ClusterSurvey survey, Consumer<Condition> raise) {

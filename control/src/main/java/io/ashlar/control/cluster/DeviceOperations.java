@@ -12,6 +12,7 @@ import io.ashlar.control.core.LocalDevice;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.FragmentRedundancy;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -136,9 +137,12 @@ public final class DeviceOperations {
         for (Pool pool : state.pools().values()) {
             PoolCoding coding = pool.coding();
             if (coding.holders().containsKey(device)
-                    && coding.missingDomains(state.nodes(), (_, other) -> !other.equals(device))
-                                    .size()
-                            > coding.parityMin()) {
+                    && new FragmentRedundancy(
+                                            pool,
+                                            state.nodes(),
+                                            (_, other) -> !other.equals(device))
+                                    .spare()
+                            < 0) {
                 throw ControlException.conflict(
                         "last_copy",
                         "device %s has fragments of pool %s that cannot be rebuilt, since other devices are lost too"

@@ -10,6 +10,7 @@ import io.ashlar.control.core.Lookup;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -91,8 +92,10 @@ public final class NodeOperations {
     /**
      * Removes an empty node. It must be stopped, or it would register again. It leaves the Raft
      * configuration first; a voter's vote moves to another node.
+     *
+     * @param acceptsDataLoss whether its fragments are given up
      */
-    public void remove(String text) {
+    public void remove(String text, boolean acceptsDataLoss) {
         ControlState state = control.current();
         for (NodeId joined : state.access().nodeKeys().keySet()) {
             if (text.equals(Integer.toString(joined.value()))
@@ -103,6 +106,10 @@ public final class NodeOperations {
         }
         NodeId node = Lookup.node(state, text).id();
         Schemas.Node view = cluster.node(text);
+        Command removal =
+                acceptsDataLoss
+                        ? new ClusterCommand.DiscardNode(node)
+                        : new ClusterCommand.RemoveNode(node);
         if (view.replicas() + view.planned() + view.volumes() == 0) {
             if (view.up()) {
                 throw ControlException.conflict(
@@ -110,12 +117,12 @@ public final class NodeOperations {
                         "node " + text + " is empty, but it still runs and would register again",
                         "stop its process, then remove it");
             }
-            control.check(new ClusterCommand.RemoveNode(node)); // before it loses its vote
+            control.check(removal); // before it loses its vote
             if (!ChangeRequest.isCurrentDryRun()) {
                 takeOut(node);
             }
         }
-        control.submit(new ClusterCommand.RemoveNode(node));
+        control.submit(removal);
     }
 
     private void takeOut(NodeId node) {

@@ -2,25 +2,14 @@ package io.ashlar.control.cluster;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.StopObstacle;
-import io.ashlar.common.NodeId;
-import io.ashlar.control.checks.ClusterSurvey;
-import io.ashlar.control.checks.HealthCode;
-import io.ashlar.control.checks.Quorum;
+import io.ashlar.control.checks.StopObstacles;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
-import io.ashlar.control.views.HealthRules;
-import io.ashlar.metadata.cluster.PgConfig;
-import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,97 +40,7 @@ public final class StopCheckOperations {
         for (String id : list.split(",", -1)) {
             stopped.add(Lookup.node(state, id).id().value());
         }
-        ClusterSurvey survey = cluster.survey(state);
-        HealthRules health = new HealthRules(state, survey.answers());
-        List<StopObstacle> obstacles = new ArrayList<>();
-        checkQuorum(Quorum.of(survey), stopped).ifPresent(obstacles::add);
-        for (Pool pool : state.pools().values()) {
-            checkPool(state, pool, health, stopped).ifPresent(obstacles::add);
-            checkFragments(pool, health, stopped).ifPresent(obstacles::add);
-        }
+        List<StopObstacle> obstacles = StopObstacles.of(cluster.survey(state), stopped);
         return new Schemas.StopCheck(obstacles.isEmpty(), List.copyOf(stopped), obstacles);
-    }
-
-    private static Optional<StopObstacle> checkQuorum(Quorum now, Set<Integer> stopped) {
-        Quorum after = now.without(stopped);
-        if (after.spare() >= 0) {
-            return Optional.empty();
-        }
-        List<Integer> missing = now.missing().stream().filter(id -> !stopped.contains(id)).toList();
-        String remedy =
-                missing.isEmpty()
-                        ? "stop fewer voters at a time, or drain them until other nodes have their"
-                                + " votes"
-                        : "wait until these nodes are up and vote again: " + text(missing);
-        return Optional.of(
-                new StopObstacle(
-                        HealthCode.NO_QUORUM.name(),
-                        "%s of the %s voters (%s) would be left, and Raft needs %s"
-                                .formatted(
-                                        after.working().size(),
-                                        now.voters().size(),
-                                        text(now.voters()),
-                                        now.majority()),
-                        remedy));
-    }
-
-    /** Groups without a replica on the stopped nodes are not affected, whatever their health. */
-    private static Optional<StopObstacle> checkPool(
-            ControlState state, Pool pool, HealthRules health, Set<Integer> stopped) {
-        int lost = 0;
-        Set<Integer> awaited = new TreeSet<>();
-        for (PgConfig group : state.placementGroups().values()) {
-            if (group.id().pool() != pool.id()
-                    || ids(group.members().keySet()).stream().noneMatch(stopped::contains)) {
-                continue;
-            }
-            Set<Integer> left = ids(health.fitMembers(group));
-            left.removeAll(stopped);
-            if (left.size() < pool.inSyncMin()) {
-                lost++;
-                ids(group.targets()).stream()
-                        .filter(id -> !left.contains(id) && !stopped.contains(id))
-                        .forEach(awaited::add);
-            }
-        }
-        if (lost == 0) {
-            return Optional.empty();
-        }
-        String remedy =
-                awaited.isEmpty()
-                        ? "stop fewer nodes at a time, or drain them first"
-                        : "wait until these nodes are up and have caught up: " + text(awaited);
-        return Optional.of(
-                new StopObstacle(
-                        HealthCode.GROUPS_UNAVAILABLE.name(),
-                        "pool %s: %s of %s placement groups would have fewer than %s replicas in sync"
-                                .formatted(pool.name(), lost, pool.pgCount(), pool.inSyncMin()),
-                        remedy));
-    }
-
-    private static Optional<StopObstacle> checkFragments(
-            Pool pool, HealthRules health, Set<Integer> stopped) {
-        SortedSet<String> missing = health.missingDomains(pool, stopped);
-        if (missing.size() <= pool.coding().parityMin()
-                || stopped.stream().noneMatch(id -> pool.coding().holdsOn(new NodeId(id)))) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new StopObstacle(
-                        HealthCode.FRAGMENTS_UNAVAILABLE.name(),
-                        "pool %s: fragments would be missing in failure domains %s, and its code survives %s"
-                                .formatted(
-                                        pool.name(),
-                                        String.join(", ", missing),
-                                        pool.coding().parityMin()),
-                        "stop fewer nodes at a time, or wait until the missing fragments are back or rebuilt"));
-    }
-
-    private static Set<Integer> ids(Collection<NodeId> nodes) {
-        return nodes.stream().map(NodeId::value).collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private static String text(Collection<Integer> ids) {
-        return ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 }

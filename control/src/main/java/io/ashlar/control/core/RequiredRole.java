@@ -40,6 +40,7 @@ final class RequiredRole {
                     ClusterCommand.DrainDevice _,
                     ClusterCommand.ReplaceNode _,
                     ClusterCommand.RemoveNode _,
+                    ClusterCommand.DiscardNode _,
                     AccessCommand.SetNodeKey _,
                     ClusterCommand.CreatePool _,
                     ClusterCommand.CompressPool _,

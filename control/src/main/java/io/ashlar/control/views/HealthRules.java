@@ -4,6 +4,8 @@ import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Health;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.FragmentRedundancy;
+import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -12,8 +14,8 @@ import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -102,19 +104,31 @@ public final class HealthRules {
                 .toList();
     }
 
+    /** A pool's fragments on the devices that are up, whether or not they were verified. */
+    public FragmentRedundancy reachableFragments(Pool pool) {
+        return new FragmentRedundancy(pool, state.nodes(), this::isUp);
+    }
+
     /**
-     * The failure domains in which fragments of a pool may be missing.
+     * The fragments that a promise may rely on. Before format version 4 nothing verifies them.
      *
      * @param stopped nodes that count as down
      */
-    public SortedSet<String> missingDomains(Pool pool, Set<Integer> stopped) {
-        return pool.coding()
-                .missingDomains(
-                        state.nodes(),
-                        (node, device) ->
-                                (isUp(node) || heard.contains(node.id()))
-                                        && !stopped.contains(node.id().value())
-                                        && !hasFailed(node.id(), device));
+    public FragmentRedundancy verifiedFragments(Pool pool, Set<Integer> stopped) {
+        return new FragmentRedundancy(
+                pool,
+                state.nodes(),
+                (node, device) ->
+                        isUp(node, device)
+                                && !stopped.contains(node.id().value())
+                                && (state.versions().active() < 4
+                                        || pool.inventory().isVerified(node, device)));
+    }
+
+    private boolean isUp(NodeRecord node, DeviceId device) {
+        return (isUp(node) || heard.contains(node.id()))
+                && stalled(node).isEmpty()
+                && !hasFailed(node.id(), device);
     }
 
     /**
@@ -123,15 +137,22 @@ public final class HealthRules {
      */
     public int failuresSurvived(Pool pool) {
         long replicas =
-                state.groupsOf(pool.id()).stream()
-                        .mapToLong(group ->
-                                group.members().values().stream().filter(this::isLive).count())
-                        .min()
-                        .orElse(0);
+                state.groupsOf(pool.id()).stream().mapToLong(this::liveDomains).min().orElse(0);
+        boolean isUnavailable =
+                reachableFragments(pool).isExceeded()
+                        || !pool.damage().ranges(GroupDamage.Kind.UNAVAILABLE).isEmpty();
+        int fragments = verifiedFragments(pool, Set.of()).domainsSurvived();
         return (int)
                 Math.min(
                         replicas - 1,
-                        pool.coding().parityMin() - missingDomains(pool, Set.of()).size());
+                        isUnavailable ? Math.min(-1, fragments) : Math.max(0, fragments));
+    }
+
+    private long liveDomains(PgConfig group) {
+        return liveMembers(group).stream()
+                .map(id -> Objects.requireNonNull(state.nodes().get(id)).failureDomain())
+                .distinct()
+                .count();
     }
 
     private boolean hasFailed(Member member) {

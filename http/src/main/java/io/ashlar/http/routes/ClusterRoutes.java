@@ -55,7 +55,7 @@ final class ClusterRoutes {
                 "PUT",
                 node + "/settings",
                 (r, p) -> ops.nodes.set(p.get("node"), r.body(Schemas.NodeSettings.class)));
-        routes.delete(node, (r, p) -> ops.nodes.remove(p.get("node")));
+        routes.delete(node, (r, p) -> ops.nodes.remove(p.get("node"), r.flag("acceptDataLoss")));
         routes.add(
                 "PUT",
                 node + "/devices/{device}/state",

@@ -61,6 +61,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -187,6 +188,17 @@ class HealthCodesTest extends ApiFixture {
                 encode();
                 down.add(3);
                 yield stop(2, "pool/default");
+            }
+            case FRAGMENTS_UNVERIFIED -> {
+                encode();
+                // The disk is unmounted, and mounted again.
+                NodeRecord node = metadata.state().nodes().get(new NodeId(2));
+                metadata.apply(
+                        new ClusterCommand.RegisterNode(node.withDevices(new LinkedHashMap<>())));
+                placeFragmentsOn(3);
+                metadata.apply(new ClusterCommand.RegisterNode(node));
+                placeFragmentsOn(3);
+                yield new Problem("pool/default", () -> verifyFragments(node));
             }
             case ENCODING_BLOCKED -> {
                 encode();
@@ -688,6 +700,17 @@ class HealthCodesTest extends ApiFixture {
 
     private void encode() {
         change("PUT", "/v1/pools/default/settings", "{'code': '2+1', 'force': true}");
+    }
+
+    private void verifyFragments(NodeRecord node) {
+        metadata.apply(
+                new ClusterCommand.ReportHolders(
+                        1, node.process(), new TreeMap<>(Map.of(node.devices().getFirst(), 0L))));
+        long round = metadata.state().pools().get(1).inventory().round();
+        for (PgConfig group : metadata.state().groupsOf(1)) {
+            metadata.apply(
+                    new ClusterCommand.ReportInventory(group.id(), group.primaryEpoch(), round));
+        }
     }
 
     private void placeFragmentsOn(int nodes) {

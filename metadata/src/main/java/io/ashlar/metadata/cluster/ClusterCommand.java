@@ -61,6 +61,28 @@ public sealed interface ClusterCommand extends Command {
     record ReportStripes(PgId pg, long primaryEpoch, long revision)
             implements ClusterCommand, Version3 {}
 
+    /** Like {@link ReportStripes}, except for remnants: stripes of which every block is lost. */
+    record ReportRemnants(ReportStripes report) implements ClusterCommand, Version4 {}
+
+    /** Reports that a group has verified its fragments in a round. Only its present primary may. */
+    record ReportInventory(PgId pg, long primaryEpoch, long round)
+            implements ClusterCommand, Version4 {}
+
+    /** Replaces a group's recorded damage. Only its present primary may. */
+    record ReportDamage(PgId pg, long primaryEpoch, GroupDamage damage)
+            implements ClusterCommand, Version4 {}
+
+    /**
+     * Reports the devices on which a new process holds a pool's fragments.
+     *
+     * @param seals for each, the incarnation of the process that has sealed it, or 0
+     */
+    record ReportHolders(int pool, ProcessId process, SortedMap<DeviceId, Long> seals)
+            implements ClusterCommand, Version4 {}
+
+    /** Like {@link RemoveNode}, even if the node has fragments that cannot be rebuilt. */
+    record DiscardNode(NodeId node) implements ClusterCommand, Version4 {}
+
     /** Raises a pool's minimum towards the one that {@link SetReplicas} asked for. */
     record RaiseInSyncMin(int pool) implements ClusterCommand, Version2 {}
 

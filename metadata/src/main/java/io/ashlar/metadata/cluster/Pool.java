@@ -22,7 +22,9 @@ public record Pool(
         int inSyncMinWanted,
         Compression compression,
         PoolCoding coding,
-        PoolLayout layout) {
+        PoolLayout layout,
+        FragmentInventory inventory,
+        PoolDamage damage) {
     /** A new pool. */
     public Pool(
             int id,
@@ -40,7 +42,9 @@ public record Pool(
                 inSyncMin,
                 compression,
                 PoolCoding.NONE,
-                PoolLayout.ANY);
+                PoolLayout.ANY,
+                FragmentInventory.NONE,
+                PoolDamage.NONE);
     }
 
     public int pgCount() {
@@ -49,7 +53,17 @@ public record Pool(
 
     public Pool with(Compression changed) {
         return new Pool(
-                id, name, striping, replicas, inSyncMin, inSyncMinWanted, changed, coding, layout);
+                id,
+                name,
+                striping,
+                replicas,
+                inSyncMin,
+                inSyncMinWanted,
+                changed,
+                coding,
+                layout,
+                inventory,
+                damage);
     }
 
     public Pool with(Striping changed) {
@@ -62,11 +76,24 @@ public record Pool(
                 inSyncMinWanted,
                 compression,
                 coding,
-                layout);
+                layout,
+                inventory,
+                damage);
     }
 
     public Pool withReplicas(int count, int min, int minWanted) {
-        return new Pool(id, name, striping, count, min, minWanted, compression, coding, layout);
+        return new Pool(
+                id,
+                name,
+                striping,
+                count,
+                min,
+                minWanted,
+                compression,
+                coding,
+                layout,
+                inventory,
+                damage);
     }
 
     public Pool with(PoolCoding changed) {
@@ -79,7 +106,9 @@ public record Pool(
                 inSyncMinWanted,
                 compression,
                 changed,
-                layout);
+                layout,
+                inventory,
+                damage);
     }
 
     public Pool with(PoolLayout changed) {
@@ -92,6 +121,38 @@ public record Pool(
                 inSyncMinWanted,
                 compression,
                 coding,
+                changed,
+                inventory,
+                damage);
+    }
+
+    public Pool with(FragmentInventory changed) {
+        return new Pool(
+                id,
+                name,
+                striping,
+                replicas,
+                inSyncMin,
+                inSyncMinWanted,
+                compression,
+                coding,
+                layout,
+                changed,
+                damage);
+    }
+
+    public Pool with(PoolDamage changed) {
+        return new Pool(
+                id,
+                name,
+                striping,
+                replicas,
+                inSyncMin,
+                inSyncMinWanted,
+                compression,
+                coding,
+                layout,
+                inventory,
                 changed);
     }
 }

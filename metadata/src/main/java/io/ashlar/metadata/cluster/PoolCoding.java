@@ -6,13 +6,11 @@ import io.ashlar.common.NodeId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
 
 /**
  * A pool's erasure coding (docs/protocol.md, "Fragment layouts"). Each change is a revision, to
@@ -127,42 +125,53 @@ public record PoolCoding(
                 code, coldSeconds, layout, all, parityMin, isBalancing, revision, left);
     }
 
-    /** When no group is left, all stripes have the code, and lie within the layout. */
-    public PoolCoding withLeft(GroupSet groups) {
+    /**
+     * When no group is left, all stripes have the code, and lie within the layout.
+     *
+     * @param hasRemnants whether stripes with lost blocks remain, so that reads still need the maps
+     */
+    public PoolCoding withLeft(GroupSet groups, boolean hasRemnants) {
         if (!groups.isEmpty()) {
             return new PoolCoding(
                     code, coldSeconds, layout, holders, parityMin, isBalancing, revision, groups);
         }
-        return code.map(kept ->
-                        new PoolCoding(
-                                code,
-                                coldSeconds,
-                                layout,
-                                layout.devices(),
-                                kept.parity(),
-                                isBalancing,
-                                revision,
-                                groups))
-                .orElse(NONE);
+        return code.isEmpty() && !hasRemnants
+                ? NONE
+                : new PoolCoding(
+                        code,
+                        coldSeconds,
+                        layout,
+                        layout.devices(),
+                        code.map(ErasureCode::parity).orElse(parityMin),
+                        isBalancing,
+                        revision,
+                        groups);
     }
 
     /**
-     * The failure domains in which fragments may be out of reach. Every stripe has its own devices,
-     * so some stripe is likely to have a fragment in each of them.
-     *
-     * @param isUp whether a device that its node lists can be read
+     * Stands in for {@link FragmentInventory.Holder#unit} where the inventory lacks a holder. If
+     * the layout has fewer failure domains than the code needs, stripes have several fragments in
+     * one.
      */
-    public SortedSet<String> missingDomains(
-            Map<NodeId, NodeRecord> nodes, BiPredicate<NodeRecord, DeviceId> isUp) {
-        SortedSet<String> domains = new TreeSet<>();
-        holders.forEach((device, id) -> {
-            NodeRecord node = nodes.get(id);
-            if (node == null
-                    || !node.deviceBytes().containsKey(device)
-                    || !isUp.test(node, device)) {
-                domains.add(node == null ? id.toString() : node.failureDomain());
-            }
-        });
-        return domains;
+    String unitOf(DeviceId device, Map<NodeId, NodeRecord> nodes) {
+        NodeId id = Objects.requireNonNull(holders.get(device));
+        NodeRecord node = nodes.get(id);
+        long domains =
+                holders.values().stream()
+                        .distinct()
+                        .map(nodes::get)
+                        .map(each -> each == null ? "" : each.failureDomain())
+                        .distinct()
+                        .count();
+        return node == null || domains < code.map(ErasureCode::width).orElse(0)
+                ? unitOf(id)
+                : layout.find(device)
+                        .map(FragmentLayout.Target::domain)
+                        .orElse(node.failureDomain());
+    }
+
+    /** No failure domain has a space in its name. */
+    static String unitOf(NodeId node) {
+        return "node " + node.value();
     }
 }

@@ -4,12 +4,15 @@ import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.FragmentLayout;
+import io.ashlar.metadata.cluster.FragmentRedundancy;
+import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +21,12 @@ import org.jspecify.annotations.Nullable;
 final class FragmentPlans {
     private final ControlState state;
     private final Set<NodeId> leaving;
+    private final Set<NodeId> silent;
 
     FragmentPlans(Situation situation) {
         state = situation.state();
         leaving = situation.leaving();
+        silent = situation.silent();
     }
 
     private FragmentLayout wanted(Pool pool) {
@@ -39,7 +44,12 @@ final class FragmentPlans {
         boolean isOutdated = !coding.layout().equals(wanted);
         boolean startsBalance =
                 !isOutdated && needsBalance(coding) && coding.left().isEmpty() && mayBalance();
-        return isOutdated || startsBalance
+        // Once the lost blocks are gone, another walk may find the pool without stripes.
+        boolean mayEnd =
+                coding.code().isEmpty()
+                        && coding.left().isEmpty()
+                        && pool.damage().groups().isEmpty();
+        return isOutdated || startsBalance || mayEnd
                 ? Optional.of(
                         new ClusterCommand.PlaceFragments(
                                 pool.id(), coding.revision(), wanted, startsBalance))
@@ -88,6 +98,30 @@ final class FragmentPlans {
                     && wanted(pool).openDomains() < code.width()) {
                 return "code %s of pool %s needs %s failure domains, and %s remain; add a node"
                         .formatted(code, pool.name(), code.width(), wanted(pool).openDomains());
+            }
+        }
+        return null;
+    }
+
+    /** Why fragments cannot be read, and so not be rebuilt or moved; null if they can. */
+    @Nullable String unavailable() {
+        for (Pool pool : state.pools().values()) {
+            List<Integer> down =
+                    silent.stream()
+                            .filter(pool.coding()::holdsOn)
+                            .map(NodeId::value)
+                            .sorted()
+                            .toList();
+            boolean isUnavailable =
+                    !pool.damage().ranges(GroupDamage.Kind.UNAVAILABLE).isEmpty()
+                            || new FragmentRedundancy(
+                                            pool,
+                                            state.nodes(),
+                                            (node, _) -> !silent.contains(node.id()))
+                                    .isExceeded();
+            if (isUnavailable && !down.isEmpty() && !pool.coding().left().isEmpty()) {
+                return "pool %s has too few fragments without nodes %s; start them, or give one up with 'ashlar node remove --accept-data-loss'"
+                        .formatted(pool.name(), down);
             }
         }
         return null;

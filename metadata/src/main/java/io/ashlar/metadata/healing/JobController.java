@@ -3,9 +3,11 @@ package io.ashlar.metadata.healing;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.healing.HealingRules.Rule;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobKind;
@@ -19,9 +21,11 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -208,6 +212,11 @@ final class JobController {
         }
     }
 
+    /** The note of a job that moves fragments, and has no other obstacle. */
+    private String fragmentsNote() {
+        return Objects.requireNonNullElse(fragments.unavailable(), "");
+    }
+
     private void submit(JobRecord job, Progress judgement) {
         boolean goesByGroup = job.kind().isPerGroup();
         long total = goesByGroup ? job.total() : Math.max(job.total(), judgement.left);
@@ -259,7 +268,7 @@ final class JobController {
         if (left == 0) {
             return Progress.running(0, "it owns " + volumes + " volumes yet");
         }
-        return Progress.running(left, "");
+        return Progress.running(left, fragmentsNote());
     }
 
     private Progress rebuild(ProcessId process) {
@@ -285,7 +294,8 @@ final class JobController {
         }
         String obstacle = obstacle(id);
         return Progress.running(
-                held + underWay, obstacle == null ? "" : obstacle + ", or start this one");
+                held + underWay,
+                obstacle == null ? fragmentsNote() : obstacle + ", or start this one");
     }
 
     private Progress rebalance() {
@@ -295,7 +305,9 @@ final class JobController {
                         + state.placementGroups().values().stream()
                                 .filter(situation::isUnderWay)
                                 .count();
-        return left == 0 ? new Progress(State.DONE, 0, "") : Progress.running(left, "");
+        return left == 0
+                ? new Progress(State.DONE, 0, "")
+                : Progress.running(left, fragmentsNote());
     }
 
     private Progress scrub(JobRecord job, JobKind.Scrub scrub) {
@@ -331,6 +343,29 @@ final class JobController {
         return job.left().isEmpty() ? Progress.running(0, "") : byGroup(job);
     }
 
+    /** A flatten or a move cannot copy blocks that cannot be read. */
+    private String lossNote(JobRecord job) {
+        VolumeRecord volume =
+                switch (job.kind()) {
+                    case JobKind.Flatten(var id, _) -> state.volumes().get(id);
+                    case JobKind.MovePool move -> state.volumes().get(move.volume());
+                    default -> null;
+                };
+        Pool pool = volume == null ? null : state.pools().get(volume.pool());
+        if (volume == null || pool == null) {
+            return "";
+        }
+        boolean isDamaged =
+                Stream.of(GroupDamage.Kind.LOST, GroupDamage.Kind.UNAVAILABLE)
+                        .flatMap(kind -> pool.damage().ranges(kind).stream())
+                        .anyMatch(range ->
+                                range.volume().equals(volume.id())
+                                        || volume.layers().sources().contains(range.volume()));
+        return isDamaged
+                ? "it cannot copy the unreadable blocks that 'ashlar health' names; write or discard them, delete the snapshots that have them, or cancel this"
+                : "";
+    }
+
     private Progress byGroup(JobRecord job) {
         if (job.left().isEmpty()) {
             return new Progress(State.DONE, 0, "");
@@ -347,7 +382,7 @@ final class JobController {
         }
         String note =
                 silent.isEmpty()
-                        ? ""
+                        ? lossNote(job)
                         : "waits for the primaries of groups on silent nodes: " + silent;
         return Progress.running(job.left().size(), note);
     }

@@ -8,6 +8,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.cluster.FragmentInventory;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -27,6 +28,7 @@ import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -208,8 +210,15 @@ public final class RecoveryPlan {
                                         Math.max(state.index(), pool.coding().revision() + 1),
                                         state.groupsOf(pool.id()));
                 Versions versions = state.versions();
+                Collection<PgConfig> groups = state.groupsOf(pool.id());
+                FragmentInventory inventory =
+                        versions.active() < 4
+                                ? pool.inventory()
+                                : pool.inventory()
+                                        .adapted(pool.coding(), coding, state.nodes(), groups)
+                                        .recovered(groups);
                 state =
-                        state.withPool(pool.with(coding), List.of())
+                        state.withPool(pool.with(coding).with(inventory), List.of())
                                 .withVersions(versions.withActive(Math.max(versions.active(), 3)));
                 isOutdated |= !pool.coding().isActive();
             }

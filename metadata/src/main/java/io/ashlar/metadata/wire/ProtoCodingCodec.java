@@ -68,7 +68,7 @@ final class ProtoCodingCodec {
                 .build();
     }
 
-    static Command read(Proto.ReportStripes message) {
+    static ClusterCommand.ReportStripes read(Proto.ReportStripes message) {
         return new ClusterCommand.ReportStripes(
                 new PgId(message.getPool(), message.getGroup()),
                 message.getPrimaryEpoch(),
@@ -104,15 +104,8 @@ final class ProtoCodingCodec {
         for (Proto.PoolCoding message : messages) {
             ClusterCommand.SetCoding settings = read(message.getSettings());
             Pool pool = state.pools().get(settings.pool());
-            GroupSet left =
-                    message.getLeft().isEmpty()
-                            ? GroupSet.EMPTY
-                            : GroupSet.ofPools(
-                                    List.of(
-                                            Map.entry(
-                                                    settings.pool(),
-                                                    message.getLeft().toByteArray())));
-            if (pool == null || left == null || message.getRevision() <= 0) {
+            GroupSet left = groups(settings.pool(), message.getLeft());
+            if (pool == null || message.getRevision() <= 0) {
                 throw new WireFormatException("an invalid coding of pool " + settings.pool());
             }
             TreeMap<DeviceId, NodeId> holders = new TreeMap<>();
@@ -133,6 +126,17 @@ final class ProtoCodingCodec {
             state = state.withPool(pool.with(coding), List.of());
         }
         return state;
+    }
+
+    static GroupSet groups(int pool, ByteString bits) {
+        GroupSet groups =
+                bits.isEmpty()
+                        ? GroupSet.EMPTY
+                        : GroupSet.ofPools(List.of(Map.entry(pool, bits.toByteArray())));
+        if (groups == null) {
+            throw new WireFormatException("invalid groups of pool " + pool);
+        }
+        return groups;
     }
 
     private static List<Proto.FragmentTarget> toMessages(FragmentLayout layout) {

@@ -133,12 +133,21 @@ public final class ProtoCommandCodec {
             case ClusterCommand.DrainDevice c ->
                     message.setDrainDevice(ProtoDeviceCodec.toMessage(c));
             case ClusterCommand.SetRdmaPortals(var process, var portals) ->
-                    message.setSetRdmaPortals(ProtoPortalCodec.toMessage(process, portals));
+                    message.setSetRdmaPortals(ProtoDeviceCodec.toMessage(process, portals));
             case ClusterCommand.SetCoding c -> message.setSetCoding(ProtoCodingCodec.toMessage(c));
             case ClusterCommand.PlaceFragments c ->
                     message.setPlaceFragments(ProtoCodingCodec.toMessage(c));
             case ClusterCommand.ReportStripes c ->
                     message.setReportStripes(ProtoCodingCodec.toMessage(c));
+            case ClusterCommand.ReportRemnants c ->
+                    message.setReportRemnants(ProtoCodingCodec.toMessage(c.report()));
+            case ClusterCommand.ReportInventory c ->
+                    message.setReportInventory(ProtoInventoryCodec.toMessage(c));
+            case ClusterCommand.ReportDamage c ->
+                    message.setReportDamage(ProtoInventoryCodec.toMessage(c));
+            case ClusterCommand.ReportHolders c ->
+                    message.setReportHolders(ProtoInventoryCodec.toMessage(c));
+            case ClusterCommand.DiscardNode c -> message.setDiscardNode(c.node().value());
             case VolumeCommand.OpenLayer(var volume, long epoch) ->
                     message.getOpenLayerBuilder()
                             .setVolume(volume.value())
@@ -255,7 +264,7 @@ public final class ProtoCommandCodec {
             case SET_BACKUP_STATUS -> ProtoBackupStatusCodec.read(message.getSetBackupStatus());
             case BEGIN_BACKUP -> ProtoBackupStatusCodec.read(message.getBeginBackup());
             case CREATE_WITH_BASE -> ProtoBackupCodec.read(message.getCreateWithBase());
-            case SET_RDMA_PORTALS -> ProtoPortalCodec.read(message.getSetRdmaPortals());
+            case SET_RDMA_PORTALS -> ProtoDeviceCodec.read(message.getSetRdmaPortals());
             case SET_MIRROR_PEER -> ProtoMirrorCommandCodec.decode(message.getSetMirrorPeer());
             case CREATE_MIRROR -> ProtoMirrorCommandCodec.decode(message.getCreateMirror());
             case CHANGE_MIRROR -> ProtoMirrorCommandCodec.decode(message.getChangeMirror());
@@ -264,6 +273,14 @@ public final class ProtoCommandCodec {
             case SET_CODING -> ProtoCodingCodec.read(message.getSetCoding());
             case PLACE_FRAGMENTS -> ProtoCodingCodec.read(message.getPlaceFragments());
             case REPORT_STRIPES -> ProtoCodingCodec.read(message.getReportStripes());
+            case REPORT_REMNANTS ->
+                    new ClusterCommand.ReportRemnants(
+                            ProtoCodingCodec.read(message.getReportRemnants()));
+            case REPORT_INVENTORY -> ProtoInventoryCodec.read(message.getReportInventory());
+            case REPORT_DAMAGE -> ProtoInventoryCodec.read(message.getReportDamage());
+            case REPORT_HOLDERS -> ProtoInventoryCodec.read(message.getReportHolders());
+            case DISCARD_NODE ->
+                    new ClusterCommand.DiscardNode(new NodeId(message.getDiscardNode()));
             case OPEN_LAYER ->
                     new VolumeCommand.OpenLayer(
                             new VolumeId(message.getOpenLayer().getVolume()),

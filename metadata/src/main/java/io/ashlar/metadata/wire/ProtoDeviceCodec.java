@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** The commands and state of {@code control.proto} that concern devices. */
+/** The commands and state of {@code control.proto} that concern nodes' devices and portals. */
 final class ProtoDeviceCodec {
     private ProtoDeviceCodec() {}
 
@@ -83,5 +83,37 @@ final class ProtoDeviceCodec {
 
     static DeviceId device(Proto.NodeDevice message) {
         return new DeviceId(new UUID(message.getDeviceHigh(), message.getDeviceLow()));
+    }
+
+    static Proto.RdmaPortals toMessage(ProcessId process, List<String> portals) {
+        return Proto.RdmaPortals.newBuilder()
+                .setNode(process.node().value())
+                .setIncarnation(process.incarnation())
+                .addAllPortals(portals)
+                .build();
+    }
+
+    static Command read(Proto.RdmaPortals message) {
+        return new ClusterCommand.SetRdmaPortals(
+                new ProcessId(new NodeId(message.getNode()), message.getIncarnation()),
+                message.getPortalsList());
+    }
+
+    static List<Proto.RdmaPortals> rdmaPortals(ControlState state) {
+        return state.nodes().values().stream()
+                .filter(node -> !node.addresses().nvmeRdmaPortals().isEmpty())
+                .map(node -> toMessage(node.process(), node.addresses().nvmeRdmaPortals()))
+                .toList();
+    }
+
+    static ControlState withRdmaPortals(ControlState state, List<Proto.RdmaPortals> entries) {
+        for (Proto.RdmaPortals entry : entries) {
+            NodeRecord node = state.nodes().get(new NodeId(entry.getNode()));
+            if (node == null || node.incarnation() != entry.getIncarnation()) {
+                throw new WireFormatException("RDMA portals of a process that is not registered");
+            }
+            state = state.withNode(node.withRdmaPortals(entry.getPortalsList()));
+        }
+        return state;
     }
 }

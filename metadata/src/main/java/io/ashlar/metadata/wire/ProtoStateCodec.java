@@ -47,7 +47,7 @@ public final class ProtoStateCodec {
                 ProtoEventCodec.toMessages(state.administration().eventLog().events()));
         message.addAllScrubs(ProtoScrubCodec.toMessages(state.jobs().scrubs()));
         message.addAllDrainingDevices(ProtoDeviceCodec.drainingDevices(state));
-        message.addAllRdmaPortals(ProtoPortalCodec.rdmaPortals(state));
+        message.addAllRdmaPortals(ProtoDeviceCodec.rdmaPortals(state));
         message.addAllVolumeExtras(ProtoVolumeCodec.extras(state));
         ProtoMappingCodec.write(message, state.mappingBook());
         ProtoProjectCodec.write(message, state.projects());
@@ -55,6 +55,7 @@ public final class ProtoStateCodec {
         ProtoBackupCodec.write(message, state.backups());
         ProtoMirrorCodec.write(message, state.mirrors());
         message.addAllPoolCodings(ProtoCodingCodec.codings(state));
+        ProtoInventoryCodec.write(message, state);
         ProtoLayoutCodec.write(message, state);
         ProtoVolumeCodec.writePriorities(message, state.qos());
         ProtoLockCodec.write(message, state);
@@ -90,11 +91,12 @@ public final class ProtoStateCodec {
                         state.jobs().withScrubs(ProtoScrubCodec.read(message.getScrubsList())));
         state = ProtoVolumeCodec.withExtras(state, message.getVolumeExtrasList());
         state = ProtoDeviceCodec.withDrainingDevices(state, message.getDrainingDevicesList());
-        state = ProtoPortalCodec.withRdmaPortals(state, message.getRdmaPortalsList());
+        state = ProtoDeviceCodec.withRdmaPortals(state, message.getRdmaPortalsList());
         state = ProtoLayoutCodec.read(message, state);
         state = state.withQos(ProtoVolumeCodec.withPriorities(state.qos(), message));
         state = ProtoEventCodec.read(message, ProtoLockCodec.read(message, state));
         state = state.withAccess(state.access().withSso(ProtoSsoCodec.read(message.getSso())));
+        state = ProtoInventoryCodec.read(message, state);
         return ProtoCodingCodec.withCodings(state, message.getPoolCodingsList());
     }
 

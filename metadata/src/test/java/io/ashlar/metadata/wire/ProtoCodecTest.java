@@ -230,10 +230,26 @@ class ProtoCodecTest {
                     new HealthCommand.NoteDelivery(
                             "ops", SnapshotHistory.CHANNEL.announced(), "refused"));
 
+    private static final List<Command> INVENTORY_SAMPLES =
+            List.of(
+                    new ClusterCommand.ReportRemnants(
+                            new ClusterCommand.ReportStripes(new PgId(1, 2), 3, 4)),
+                    new ClusterCommand.ReportInventory(new PgId(1, 2), 3, 4),
+                    new ClusterCommand.ReportDamage(new PgId(1, 2), 3, SnapshotHistory.DAMAGE),
+                    new ClusterCommand.ReportHolders(
+                            1,
+                            new ProcessId(new NodeId(2), 3),
+                            new TreeMap<>(Map.of(Fixture.device(2, 0), 4L))),
+                    new ClusterCommand.DiscardNode(new NodeId(2)));
+
     private static final List<Command> SAMPLES =
             Stream.<Command>concat(
                             Stream.concat(OWN_SAMPLES.stream(), MirrorSamples.commands()),
-                            Stream.of(CODING_SAMPLES, LAYOUT_SAMPLES, LOCK_SAMPLES)
+                            Stream.of(
+                                            CODING_SAMPLES,
+                                            LAYOUT_SAMPLES,
+                                            LOCK_SAMPLES,
+                                            INVENTORY_SAMPLES)
                                     .flatMap(List::stream))
                     .toList();
 

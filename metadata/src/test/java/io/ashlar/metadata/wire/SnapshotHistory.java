@@ -32,11 +32,14 @@ import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.Compression;
+import io.ashlar.metadata.cluster.FragmentInventory;
 import io.ashlar.metadata.cluster.FragmentLayout;
+import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
+import io.ashlar.metadata.cluster.PoolDamage;
 import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.cluster.ScrubMark;
 import io.ashlar.metadata.cluster.SiteBook;
@@ -151,6 +154,13 @@ final class SnapshotHistory {
                     SnapshotHistory::withFormatVersion4);
 
     static final int NEWEST = OLDEST + LATER.size();
+
+    static final GroupDamage DAMAGE =
+            new GroupDamage(
+                    List.of(
+                            new GroupDamage.Range(
+                                    GroupDamage.Kind.DEGRADED, new VolumeId(1), 2, 9, 4, true, 1)),
+                    true);
 
     private SnapshotHistory() {}
 
@@ -522,6 +532,22 @@ final class SnapshotHistory {
     private static Snapshot withFormatVersion4(Snapshot snapshot) {
         ControlState state = snapshot.state();
         state = state.withVersions(state.versions().withActive(4));
+        Pool coded =
+                state.pools().values().stream()
+                        .filter(pool -> pool.coding().isActive())
+                        .findFirst()
+                        .orElseThrow();
+        var groups = state.groupsOf(coded.id());
+        FragmentInventory inventory =
+                coded.inventory()
+                        .adapted(coded.coding(), coded.coding(), state.nodes(), groups)
+                        .recovered(groups)
+                        .withRemnants();
+        state =
+                state.withPool(
+                        coded.with(inventory)
+                                .with(PoolDamage.NONE.with(new PgId(coded.id(), 0), DAMAGE)),
+                        List.of());
         return new Snapshot(state, snapshot.sessions());
     }
 

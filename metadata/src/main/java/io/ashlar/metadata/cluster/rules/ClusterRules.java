@@ -22,7 +22,10 @@ public final class ClusterRules {
             case ClusterCommand.ReplaceNode c -> NodeRules.replace(step, c);
             case ClusterCommand.SetNode c -> keepingLayouts(step, NodeRules.set(step, c));
             case ClusterCommand.ReturnNode c -> NodeRules.returnNode(step, c);
-            case ClusterCommand.RemoveNode c -> keepingLayouts(step, NodeRules.remove(step, c));
+            case ClusterCommand.RemoveNode c ->
+                    keepingLayouts(step, NodeRules.remove(step, c.node(), false));
+            case ClusterCommand.DiscardNode c ->
+                    keepingLayouts(step, NodeRules.remove(step, c.node(), true));
             case ClusterCommand.SetVoters c -> keepingLayouts(step, NodeRules.setVoters(step, c));
             case ClusterCommand.CreatePool c -> PoolRules.create(step, c, PoolLayout.ANY);
             case ClusterCommand.CreatePoolWithLayout c ->
@@ -40,7 +43,11 @@ public final class ClusterRules {
             case ClusterCommand.RaiseInSyncMin c -> ReplicaCountRules.raiseMinimum(step, c);
             case ClusterCommand.SetCoding c -> keepingLayouts(step, CodingRules.set(step, c));
             case ClusterCommand.PlaceFragments c -> CodingRules.place(step, c);
-            case ClusterCommand.ReportStripes c -> CodingRules.report(step, c);
+            case ClusterCommand.ReportStripes c -> CodingRules.report(step, c, false);
+            case ClusterCommand.ReportRemnants c -> CodingRules.report(step, c.report(), true);
+            case ClusterCommand.ReportInventory c -> CodingRules.reportInventory(step, c);
+            case ClusterCommand.ReportHolders c -> CodingRules.reportHolders(step, c);
+            case ClusterCommand.ReportDamage c -> CodingRules.reportDamage(step, c);
             case ClusterCommand.DeletePool c -> PoolRules.delete(step, c);
             case ClusterCommand.ReconfigureGroup c -> GroupRules.reconfigure(step, c);
             case ClusterCommand.MoveReplica c -> GroupRules.moveReplica(step, c);

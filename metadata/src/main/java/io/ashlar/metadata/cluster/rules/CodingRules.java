@@ -1,7 +1,9 @@
 package io.ashlar.metadata.cluster.rules;
 
 import io.ashlar.common.ErasureCode;
+import io.ashlar.common.PgId;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.FragmentInventory;
 import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -13,9 +15,12 @@ import io.ashlar.metadata.rules.Refusals;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
-/** Commands about a pool's erasure coding (docs/protocol.md, "Fragment layouts"). */
+/** Commands about a pool's erasure coding and its damage (docs/protocol.md, "Fragment layouts"). */
 final class CodingRules {
     private CodingRules() {}
 
@@ -104,25 +109,111 @@ final class CodingRules {
     }
 
     /** A later primary's view includes the revision, so it places no fragment by an earlier one. */
-    static Result report(Step step, ClusterCommand.ReportStripes command) {
-        Pool pool = step.state().pools().get(command.pg().pool());
-        PgConfig group = step.state().placementGroups().get(command.pg());
+    static Result report(Step step, ClusterCommand.ReportStripes command, boolean hasRemnants) {
+        return ofPrimary(
+                step,
+                command.pg(),
+                command.primaryEpoch(),
+                pool -> pool.coding().revision() == command.revision(),
+                pool -> {
+                    Pool noted =
+                            hasRemnants && pool.coding().isActive()
+                                    ? pool.with(pool.inventory().withRemnants())
+                                    : pool;
+                    PoolCoding coding = pool.coding();
+                    return applied(
+                            step,
+                            noted,
+                            coding.withLeft(
+                                    coding.left().without(command.pg()),
+                                    noted.inventory().hasRemnants()));
+                });
+    }
+
+    static Result reportInventory(Step step, ClusterCommand.ReportInventory command) {
+        return ofPrimary(
+                step,
+                command.pg(),
+                command.primaryEpoch(),
+                pool -> pool.inventory().round() == command.round(),
+                pool ->
+                        applied(
+                                step,
+                                pool.with(
+                                        pool.inventory()
+                                                .checked(command.pg(), pool.coding().layout()))));
+    }
+
+    static Result reportDamage(Step step, ClusterCommand.ReportDamage command) {
+        return ofPrimary(
+                step,
+                command.pg(),
+                command.primaryEpoch(),
+                _ -> true,
+                pool ->
+                        applied(
+                                step,
+                                pool.with(pool.damage().with(command.pg(), command.damage()))));
+    }
+
+    private static Result ofPrimary(
+            Step step,
+            PgId id,
+            long primaryEpoch,
+            Predicate<Pool> isCurrent,
+            Function<Pool, Result> rule) {
+        Pool pool = step.state().pools().get(id.pool());
+        PgConfig group = step.state().placementGroups().get(id);
         if (pool == null || group == null) {
-            return step.rejected(Reason.NOT_FOUND, "there is no placement group " + command.pg());
+            return step.rejected(Reason.NOT_FOUND, "there is no placement group " + id);
         }
-        PoolCoding coding = pool.coding();
-        if (coding.revision() != command.revision()
-                || group.primaryEpoch() != command.primaryEpoch()) {
+        if (!isCurrent.test(pool) || group.primaryEpoch() != primaryEpoch) {
             return step.rejected(
                     Reason.STALE,
                     "placement group "
-                            + command.pg()
+                            + id
                             + " has another primary or layout by now; examine it again");
         }
-        return applied(step, pool, coding.withLeft(coding.left().without(command.pg())));
+        return rule.apply(pool);
+    }
+
+    static Result reportHolders(Step step, ClusterCommand.ReportHolders command) {
+        ControlState state = step.state();
+        Pool pool = state.pools().get(command.pool());
+        if (pool == null) {
+            return Refusals.noPool(step, command.pool());
+        }
+        NodeRecord node = state.nodes().get(command.process().node());
+        if (node == null || !node.process().equals(command.process())) {
+            return step.rejected(
+                    Reason.STALE,
+                    command.process() + " is not registered; report again when it is");
+        }
+        PoolCoding coding = pool.coding();
+        Collection<PgConfig> groups = state.groupsOf(pool.id());
+        return applied(
+                step,
+                pool.with(
+                        pool.inventory()
+                                .adapted(coding, coding, state.nodes(), groups)
+                                .reported(node, command.seals(), coding.layout(), groups)));
     }
 
     private static Result applied(Step step, Pool pool, PoolCoding coding) {
-        return step.applied(step.state().withPool(pool.with(coding), List.of()));
+        ControlState state = step.state();
+        FragmentInventory inventory =
+                step.isVersion4()
+                        ? pool.inventory()
+                                .adapted(
+                                        pool.coding(),
+                                        coding,
+                                        state.nodes(),
+                                        state.groupsOf(pool.id()))
+                        : pool.inventory();
+        return applied(step, pool.with(coding).with(inventory));
+    }
+
+    private static Result applied(Step step, Pool pool) {
+        return step.applied(step.state().withPool(pool, List.of()));
     }
 }

@@ -292,10 +292,13 @@ final class NodeRules {
                 "there is no " + node + "; list the nodes and correct the id, or start it first");
     }
 
-    /** Rejected while the node holds anything; the message says what is left. */
-    static Result remove(Step step, ClusterCommand.RemoveNode command) {
+    /**
+     * Rejected while the node holds anything; the message says what is left.
+     *
+     * @param discardsFragments whether the operator gives up its fragments
+     */
+    static Result remove(Step step, NodeId node, boolean discardsFragments) {
         ControlState state = step.state();
-        NodeId node = command.node();
         // A node that joined and never started has only a key.
         if (!state.nodes().containsKey(node) && !state.access().nodeKeys().containsKey(node)) {
             return noNode(step, node);
@@ -321,7 +324,7 @@ final class NodeRules {
                             + " volumes; drain it first, and remove it when it is empty");
         }
         for (Pool pool : state.pools().values()) {
-            if (pool.coding().holdsOn(node)) {
+            if (pool.coding().holdsOn(node) && !discardsFragments) {
                 return step.rejected(
                         Reason.IN_USE,
                         "%s may still have fragments of pool %s; drain it first, and remove it when it is empty"

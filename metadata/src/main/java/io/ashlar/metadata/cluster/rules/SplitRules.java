@@ -53,7 +53,14 @@ public final class SplitRules {
         }
         PoolCoding coding =
                 pool.coding()
-                        .withLeft(pool.coding().left().split(pool.id(), pool.pgCount(), groups));
+                        .withLeft(
+                                pool.coding().left().split(pool.id(), pool.pgCount(), groups),
+                                pool.inventory().hasRemnants());
+        Pool split =
+                pool.with(pool.striping().withCount(groups))
+                        .with(coding)
+                        .with(pool.inventory().split(pool.id(), pool.pgCount(), groups))
+                        .with(pool.damage().split(pool.pgCount(), groups));
         List<PgConfig> configs = new ArrayList<>(groups);
         for (PgConfig parent : state.groupsOf(pool.id())) {
             configs.add(parent.afterSplit(parent.id(), step.index()));
@@ -62,7 +69,7 @@ public final class SplitRules {
             }
         }
         return step.applied(
-                state.withPool(pool.with(pool.striping().withCount(groups)).with(coding), configs)
+                state.withPool(split, configs)
                         .withJobs(withChildren(state, pool, groups, step.index())));
     }
 

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.locks.rules;
 
 import io.ashlar.common.ErasureCode;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -53,6 +54,15 @@ public final class LockedPools {
                     return "volume "
                             + after.volume(id).name()
                             + " has locked snapshots, and that pool survives fewer failures; choose another, or wait until the locks end";
+                }
+            }
+        }
+        if (command instanceof ClusterCommand.DiscardNode(NodeId node)) {
+            for (int id : of(before)) {
+                Pool pool = before.pools().get(id);
+                if (pool != null && pool.coding().holdsOn(node)) {
+                    return "pool %s has locked snapshots, and %s may have fragments of them; start it, or end the locks with 'ashlar lock release'"
+                            .formatted(pool.name(), node);
                 }
             }
         }

@@ -1,0 +1,129 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.cluster.GroupDamage;
+import io.ashlar.metadata.cluster.GroupDamage.Kind;
+import io.ashlar.metadata.cluster.GroupDamage.Range;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Names the volumes and ranges that cannot be read, from the recorded damage and from scrubs. */
+final class DamageChecks {
+    private static final int RANGES_NAMED = 6;
+
+    /** The ranges of one message are joined whichever volume has them. */
+    private static final VolumeId ANY = new VolumeId(1);
+
+    private DamageChecks() {}
+
+    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+        ControlState state = survey.state();
+        SortedMap<String, List<Range>> lost = byName(state, Kind.LOST);
+        addScrubbed(survey, lost);
+        lost.forEach((volume, ranges) ->
+                raise.accept(
+                        HealthCode.BLOCKS_LOST.about(
+                                Subjects.volume(volume),
+                                describe(volume, ranges, "have no intact copy"),
+                                "bring back missing disks, if there are any; otherwise restore these ranges from a backup, write or discard them, and delete the snapshots that have them")));
+        byName(state, Kind.UNAVAILABLE)
+                .forEach((volume, ranges) ->
+                        raise.accept(
+                                HealthCode.FRAGMENTS_UNAVAILABLE.about(
+                                        Subjects.volume(volume),
+                                        describe(
+                                                volume,
+                                                ranges,
+                                                "have damaged fragments, and others on nodes that are down"),
+                                        "start the nodes that are down, or give one up with 'ashlar node remove --accept-data-loss'")));
+        for (Pool pool : state.pools().values()) {
+            if (pool.damage().isPartial() && !pool.damage().ranges(Kind.LOST).isEmpty()) {
+                raise.accept(
+                        HealthCode.BLOCKS_LOST.about(
+                                Subjects.pool(pool.name()),
+                                "pool %s: more volumes have damaged blocks than can be listed"
+                                        .formatted(pool.name()),
+                                "bring back missing disks, if there are any; the other volumes appear as the listed ones are restored or deleted"));
+            }
+        }
+    }
+
+    /** The recorded ranges of each volume, with those that it may share with its sources. */
+    private static SortedMap<String, List<Range>> byName(ControlState state, Kind kind) {
+        Map<VolumeId, List<Range>> byOwner =
+                state.pools().values().stream()
+                        .flatMap(pool -> pool.damage().ranges(kind).stream())
+                        .collect(Collectors.groupingBy(Range::volume));
+        SortedMap<String, List<Range>> byName = new TreeMap<>();
+        if (byOwner.isEmpty()) {
+            return byName;
+        }
+        for (VolumeRecord volume : state.volumes().values()) {
+            SortedSet<VolumeId> owners = new TreeSet<>(volume.layers().sources());
+            owners.add(volume.id());
+            List<Range> ranges =
+                    owners.stream()
+                            .flatMap(owner -> byOwner.getOrDefault(owner, List.of()).stream())
+                            .map(range ->
+                                    new Range(
+                                            kind,
+                                            ANY,
+                                            range.first(),
+                                            range.end(),
+                                            range.blocks(),
+                                            range.isCurrent() && range.volume().equals(volume.id()),
+                                            0))
+                            .toList();
+            if (!ranges.isEmpty() && !volume.isDeleted()) {
+                byName.computeIfAbsent(volume.name(), _ -> new ArrayList<>()).addAll(ranges);
+            }
+        }
+        return byName;
+    }
+
+    /** Adds the scrubs' findings that are not recorded, as before format version 4. */
+    private static void addScrubbed(ClusterSurvey survey, SortedMap<String, List<Range>> byName) {
+        for (Schemas.Local answer : survey.answers().values()) {
+            Schemas.NodeScrub scrub = answer.scrub();
+            for (Schemas.Lost lost :
+                    scrub == null ? List.<Schemas.Lost>of() : scrub.unrecoverable()) {
+                long block = lost.offset() / Sizes.BLOCK_BYTES;
+                List<Range> ranges = byName.computeIfAbsent(lost.volume(), _ -> new ArrayList<>());
+                if (ranges.stream()
+                        .noneMatch(range -> range.first() <= block && block < range.end())) {
+                    ranges.add(new Range(Kind.LOST, ANY, block, block + 1, 1, true, 0));
+                }
+            }
+        }
+    }
+
+    private static String describe(String volume, List<Range> ranges, String problem) {
+        return "volume %s: %s blocks%s %s, in bytes %s"
+                .formatted(
+                        volume,
+                        ranges.stream().mapToLong(Range::blocks).sum(),
+                        ranges.stream().anyMatch(Range::isCurrent)
+                                ? ""
+                                : " of its snapshots, clones or source",
+                        problem,
+                        GroupDamage.joined(ranges, RANGES_NAMED).stream()
+                                .map(range ->
+                                        range.first() * Sizes.BLOCK_BYTES
+                                                + "-"
+                                                + (range.end() * Sizes.BLOCK_BYTES - 1))
+                                .collect(Collectors.joining(", ")));
+    }
+}

@@ -1,0 +1,107 @@
+package io.ashlar.metadata.cluster;
+
+import io.ashlar.common.Check;
+import io.ashlar.common.VolumeId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The damage that a group's primary has found and could not repair (docs/protocol.md, "Recorded
+ * damage"). Neighbouring ranges are joined to keep it small, so a range may include intact blocks.
+ *
+ * @param isPartial whether more volumes are affected than it has room for
+ */
+public record GroupDamage(List<Range> ranges, boolean isPartial) {
+    public static final GroupDamage NONE = new GroupDamage(List.of(), false);
+    public static final int RANGES_MAX = 32;
+
+    /** The ordinal is its code in the control state. */
+    public enum Kind {
+        /** No device of the cluster has the blocks; reads fail. */
+        LOST,
+        /** Decoding them needs a node that is down; reads wait. */
+        UNAVAILABLE,
+        /** They can be read, with less redundancy. */
+        DEGRADED
+    }
+
+    /**
+     * @param volume the one whose layers have the blocks; its clones may read them too
+     * @param first the first block, counted from the start of the volume
+     * @param end the block after the last
+     * @param blocks how many of the range are affected
+     * @param isCurrent whether the volume itself reads any of them, and not only snapshots or
+     *     clones
+     * @param fragments the most damaged fragments that any of the blocks has on working devices
+     */
+    public record Range(
+            Kind kind,
+            VolumeId volume,
+            long first,
+            long end,
+            long blocks,
+            boolean isCurrent,
+            int fragments) {
+        public Range {
+            Check.argument(
+                    first >= 0 && first < end && blocks > 0 && fragments >= 0,
+                    "damage of %s blocks from %s to %s",
+                    blocks,
+                    first,
+                    end);
+        }
+
+        /** A range that covers this one and another of the same kind and volume. */
+        Range joined(Range other) {
+            return new Range(
+                    kind,
+                    volume,
+                    Math.min(first, other.first),
+                    Math.max(end, other.end),
+                    blocks + other.blocks,
+                    isCurrent || other.isCurrent,
+                    Math.max(fragments, other.fragments));
+        }
+    }
+
+    public GroupDamage {
+        Check.argument(ranges.size() <= RANGES_MAX, "%s damaged ranges", ranges.size());
+        ranges = List.copyOf(ranges);
+    }
+
+    /**
+     * Joins the nearest ranges of the same volume and kind until few enough are left, or one for
+     * each of those. The result is sorted.
+     */
+    public static List<Range> joined(Collection<Range> ranges, int countMax) {
+        List<Range> sorted =
+                ranges.stream()
+                        .sorted(
+                                Comparator.comparing(Range::volume)
+                                        .thenComparing(Range::kind)
+                                        .thenComparingLong(Range::first))
+                        .toList();
+        Set<Integer> joints =
+                IntStream.range(1, sorted.size())
+                        .filter(i ->
+                                sorted.get(i).kind == sorted.get(i - 1).kind
+                                        && sorted.get(i).volume.equals(sorted.get(i - 1).volume))
+                        .boxed()
+                        .sorted(
+                                Comparator.comparingLong(
+                                        i -> sorted.get(i).first - sorted.get(i - 1).end))
+                        .limit(Math.max(0, sorted.size() - countMax))
+                        .collect(Collectors.toSet());
+        List<Range> joined = new ArrayList<>();
+        for (int i = 0; i < sorted.size(); i++) {
+            joined.add(
+                    joints.contains(i) ? joined.removeLast().joined(sorted.get(i)) : sorted.get(i));
+        }
+        return joined;
+    }
+}
