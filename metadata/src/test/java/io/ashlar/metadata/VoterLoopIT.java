@@ -9,6 +9,7 @@ import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.healing.VoterLoop;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.state.Sides;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +49,8 @@ final class VoterLoopIT {
                             _ -> true,
                             (process, _) -> !process.node().equals(dead),
                             () -> false,
-                            () -> links)
+                            () -> links,
+                            () -> Sides.NONE)
                     .start();
             shard.runFor(Duration.ofSeconds(1));
 

@@ -4,6 +4,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.healing.IsolatedLeader;
 import io.ashlar.metadata.healing.LeaderChoice;
 import io.ashlar.metadata.state.Sides;
+import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,9 @@ final class LeaderTransfers {
     private void check(NodeId self, SimNode.Life life, boolean isLeader) {
         var choice =
                 new LeaderChoice(
-                        isLeader ? Sides.of(life.metadata().state()) : Sides.NONE,
+                        isLeader && life.program().groups() instanceof ReplicationNode groups
+                                ? groups.sides()
+                                : Sides.NONE,
                         life.program().links());
         long now = cluster.world().nowNanos();
         List<NodeId> better =

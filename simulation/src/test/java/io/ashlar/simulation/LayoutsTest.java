@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.iscsi.rules.SessionRules;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.healing.HealingRules;
+import io.ashlar.metadata.planning.Planner;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRules;
 import io.ashlar.simulation.initiator.HostStyle;
@@ -27,6 +31,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Two servers, or two sites, and a witness (docs/layouts.md). */
@@ -147,6 +152,51 @@ final class LayoutsTest {
                                 seed,
                                 Options.Cluster.twoSites(2, 2),
                                 PgRules.without(PgRules.Rule.TIE_BREAK)));
+    }
+
+    @Test
+    void aSideThatCannotWriteDoesNotWin() {
+        start(1, Options.Cluster.twoSites(2, 2), PgRules.ALL);
+        assertThat(cluster.world().runUntil(() -> cluster.failDisk(east.getLast()), LONG)).isTrue();
+        cluster.world().runFor(3 * PAUSE_MAX);
+
+        lose(Loss.EAST_WEST);
+
+        assertWestServes();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "1, 0", "0, 10", "1, 10"})
+    void aSideWithoutAMajorityDoesNotWin(int node, int secondsBefore) {
+        start(1, Options.Cluster.twoSites(2, 2), PgRules.ALL);
+        between(List.of(east.get(node)), witness, cluster.network()::cut);
+        cluster.world().runFor(secondsBefore * SECOND);
+
+        lose(Loss.EAST_WEST);
+
+        assertWestServes();
+    }
+
+    @Test
+    void theSideWithAPoolOfItsOwnWins() {
+        start(1, Options.Cluster.twoSites(2, 2), PgRules.ALL);
+        PoolLayout layout = PoolLayout.in(List.of(Options.SITES.getLast()));
+        List<Placement> groups = Planner.place(2, 2, layout, cluster.newest().servers());
+        cluster.log()
+                .applySurely(
+                        new ClusterCommand.CreatePoolWithLayout(
+                                new ClusterCommand.CreatePool("local", 2, 1, groups), layout));
+        cluster.world().runFor(PAUSE_MAX);
+
+        lose(Loss.EAST_WEST);
+
+        assertWestServes();
+    }
+
+    private void assertWestServes() {
+        cluster.world().runFor(2 * PAUSE_MAX);
+        assertThat(writers()).isEqualTo(west);
+        healAndVerify();
     }
 
     private static List<Long> seeds() {

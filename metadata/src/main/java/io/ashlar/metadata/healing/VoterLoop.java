@@ -50,6 +50,7 @@ public final class VoterLoop {
     private final BiPredicate<ProcessId, Duration> hasRespondedWithin;
     private final BooleanSupplier isIsolated;
     private final Supplier<Links> links;
+    private final Supplier<Sides> sides;
     private final Downtime silence = new Downtime();
     private final IsolatedLeader isolated;
     private final IsolatedLeader worse;
@@ -73,7 +74,9 @@ public final class VoterLoop {
             Predicate<ProcessId> isReachable,
             BiPredicate<ProcessId, Duration> hasRespondedWithin,
             BooleanSupplier isIsolated,
-            Supplier<Links> links) {
+            Supplier<Links> links,
+            Supplier<Sides> sides) {
+        this.sides = sides;
         this.clock = clock;
         this.shard = shard;
         this.server = server;
@@ -102,9 +105,7 @@ public final class VoterLoop {
             silence.restart();
         }
         wasLeader = isLeader;
-        var choice =
-                new LeaderChoice(
-                        isLeader ? Sides.of(server.client().state()) : Sides.NONE, links.get());
+        var choice = new LeaderChoice(isLeader ? sides.get() : Sides.NONE, links.get());
         transferIfIsolated(isLeader, choice);
         transferIfWorse(isLeader, choice);
         if (++ticks % TICKS_PER_CHECK == 0 && isLeader) {

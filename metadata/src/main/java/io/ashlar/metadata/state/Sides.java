@@ -2,8 +2,10 @@ package io.ashlar.metadata.state;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -24,8 +26,27 @@ public record Sides(
     public static final Sides NONE =
             new Sides(ids(Stream.empty()), ids(Stream.empty()), ids(Stream.empty()));
 
-    /** The preferred side wins, unless the other has an in-sync replica of more groups. */
+    /**
+     * What stops if only one side continues, the worst first.
+     *
+     * @param unwritable groups on both sides of which it has fewer members than their minimum
+     * @param missing those of which it has none
+     * @param stopsOthers whether any other group lacks its minimum there
+     */
+    private record Loss(long unwritable, long missing, boolean stopsOthers) {
+        static final Comparator<Loss> ORDER =
+                Comparator.comparingLong(Loss::unwritable)
+                        .thenComparingLong(Loss::missing)
+                        .thenComparing(Loss::stopsOthers);
+    }
+
+    /** The preferred side wins, unless less would stop with the other. */
     public static Sides of(ControlState state) {
+        return of(state, Set.of());
+    }
+
+    /** The same, without the replicas of some nodes. */
+    public static Sides of(ControlState state, Set<NodeId> absent) {
         SortedSet<NodeId> witnesses =
                 ids(state.nodes().values().stream().filter(NodeRecord::isWitness));
         List<String> sites = Topology.spannedSites(state);
@@ -44,8 +65,10 @@ public record Sides(
         }
         Predicate<Pool> isOnBoth =
                 pool -> sites.isEmpty() ? pool.replicas() > 1 : pool.layout().spansSites();
-        if (missingGroups(state, isOnBoth, sides.getFirst())
-                > missingGroups(state, isOnBoth, sides.getLast())) {
+        if (Loss.ORDER.compare(
+                        loss(state, isOnBoth, sides.getFirst(), absent),
+                        loss(state, isOnBoth, sides.getLast(), absent))
+                > 0) {
             sides = sides.reversed();
         }
         return new Sides(sides.getFirst(), sides.getLast(), witnesses);
@@ -56,12 +79,31 @@ public record Sides(
                 nodes.map(NodeRecord::id).collect(Collectors.toCollection(TreeSet::new)));
     }
 
-    private static long missingGroups(ControlState state, Predicate<Pool> pools, Set<NodeId> side) {
-        return state.pools().values().stream()
-                .filter(pools)
-                .flatMap(pool -> state.groupsOf(pool.id()).stream())
-                .filter(group -> Collections.disjoint(group.members().keySet(), side))
-                .count();
+    private static Loss loss(
+            ControlState state, Predicate<Pool> isOnBoth, Set<NodeId> side, Set<NodeId> absent) {
+        long unwritable = 0;
+        long missing = 0;
+        boolean stopsOthers = false;
+        for (Pool pool : state.pools().values()) {
+            for (PgConfig group : state.groupsOf(pool.id())) {
+                long members =
+                        group.members().keySet().stream()
+                                .filter(node -> side.contains(node) && !absent.contains(node))
+                                .count();
+                if (isOnBoth.test(pool)) {
+                    unwritable += members < pool.inSyncMin() ? 1 : 0;
+                    missing += members == 0 ? 1 : 0;
+                } else {
+                    stopsOthers |= members < pool.inSyncMin();
+                }
+            }
+        }
+        return new Loss(unwritable, missing, stopsOthers);
+    }
+
+    /** The same sides, of which the other wins. */
+    public Sides reversed() {
+        return new Sides(losers, winners, witnesses);
     }
 
     /** Whether there are two sides, and the node is on neither. */

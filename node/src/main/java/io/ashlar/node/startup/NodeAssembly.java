@@ -367,7 +367,8 @@ public final class NodeAssembly implements AutoCloseable {
                         groups::isReachable,
                         (process, within) -> groups.isReachable(process, within.toNanos()),
                         groups::isIsolated,
-                        groups::links);
+                        groups::links,
+                        groups::sides);
         opened("votes", votes.start()::run);
         if (configuration.bootstrap()) {
             opened(

@@ -2,8 +2,8 @@ package io.ashlar.replication.lease;
 
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Sides;
 import io.ashlar.replication.ReplicationSettings;
@@ -11,18 +11,17 @@ import io.ashlar.replication.wire.LeaseMessage;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 
 /**
  * Decides whether this node defers to the other of two {@link Sides} (docs/protocol.md,
  * "Tie-break"). Safety does not depend on it. Thread-safe.
  */
 public final class TieBreak {
-    private record Known(ControlState state, Sides sides) {}
+    private record Known(ControlState state, Set<NodeId> absent, Sides sides) {}
 
     private record Report(List<NodeId> winners, long atNanos) {}
 
@@ -31,8 +30,8 @@ public final class TieBreak {
     private final MetadataClient metadata;
     private final Leases leases;
     private final ReplicationSettings settings;
-    private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
-    private volatile Known known = new Known(ControlState.initial(), Sides.NONE);
+    private final Map<NodeId, Report> reports = new ConcurrentSkipListMap<>();
+    private volatile Known known = new Known(ControlState.initial(), Set.of(), Sides.NONE);
 
     public TieBreak(
             NodeId self,
@@ -47,45 +46,61 @@ public final class TieBreak {
         this.settings = settings;
     }
 
-    /** The sides in the present view. */
+    /**
+     * The sides in the present view. A tie-breaker knows better which nodes work, so its choice
+     * counts.
+     */
     public Sides sides() {
-        return known().sides;
+        Sides sides = known().sides;
+        for (Report report : reports.values()) {
+            if (isFresh(report) && !report.winners.isEmpty()) {
+                return sides.losers().containsAll(report.winners) ? sides.reversed() : sides;
+            }
+        }
+        return sides;
     }
 
     @SuppressWarnings("ReferenceEquality") // an unchanged view is the same instance
     private Known known() {
         ControlState state = metadata.state();
         Known last = known;
-        if (last.state != state) {
-            last = new Known(state, Sides.of(state));
+        Set<NodeId> absent = last.sides.isTieBreaker(self) ? absent(state) : Set.of();
+        if (last.state != state || !last.absent.equals(absent)) {
+            last = new Known(state, absent, Sides.of(state, absent));
             known = last;
         }
         return last;
     }
 
     /**
-     * On a tie-breaker, the report for the losing side. A winner leaves it two heartbeats before
-     * its lease ends, so that a real failure is not taken over any later.
+     * A node counts as absent two heartbeats before its lease ends, so that a real failure is not
+     * taken over any later.
      */
-    public Optional<LeaseMessage.Working> report() {
-        Known now = known();
-        if (!now.sides.isTieBreaker(self)) {
-            return Optional.empty();
-        }
+    private Set<NodeId> absent(ControlState state) {
         long silenceNanos = settings.leaseNanos() - 2 * settings.heartbeatNanos();
-        return Optional.of(
-                new LeaseMessage.Working(
-                        winners(now)
-                                .filter(winner ->
-                                        !leases.isUnresponsive(winner, silenceNanos)
-                                                && !leases.isIsolated(winner))
-                                .map(ProcessId::node)
-                                .toList()));
+        return state.servers().stream()
+                .filter(node -> !node.id().equals(self))
+                .filter(node ->
+                        leases.isUnresponsive(node.process(), silenceNanos)
+                                || leases.isIsolated(node.process()))
+                .map(NodeRecord::id)
+                .collect(Collectors.toSet());
     }
 
-    private static Stream<ProcessId> winners(Known known) {
-        return known.sides.winners().stream()
-                .map(id -> Objects.requireNonNull(known.state.nodes().get(id)).process());
+    /** On a tie-breaker, the report for both sides. */
+    public Optional<LeaseMessage.Working> report() {
+        Known now = known();
+        return now.sides.isTieBreaker(self)
+                ? Optional.of(
+                        new LeaseMessage.Working(
+                                now.sides.winners().stream()
+                                        .filter(node -> !now.absent.contains(node))
+                                        .toList()))
+                : Optional.empty();
+    }
+
+    private boolean isFresh(Report report) {
+        return clock.nanos() - report.atNanos < settings.leaseNanos();
     }
 
     public void onReport(NodeId from, LeaseMessage.Working report) {
@@ -100,16 +115,19 @@ public final class TieBreak {
         if (reports.isEmpty()) {
             return false;
         }
-        Known now = known();
-        if (!now.sides.losers().contains(self)
-                || !winners(now).allMatch(winner -> leases.isUnresponsive(winner, silenceNanos))) {
+        Sides sides = sides();
+        if (!sides.losers().contains(self)
+                || metadata.state().servers().stream()
+                        .anyMatch(node ->
+                                sides.winners().contains(node.id())
+                                        && !leases.isUnresponsive(node.process(), silenceNanos))) {
             return false;
         }
         Set<NodeId> working = new HashSet<>();
         reports.forEach((from, report) -> {
             List<NodeId> winners =
-                    report.winners.stream().filter(now.sides.winners()::contains).toList();
-            if (!winners.isEmpty() && clock.nanos() - report.atNanos < settings.leaseNanos()) {
+                    report.winners.stream().filter(sides.winners()::contains).toList();
+            if (!winners.isEmpty() && isFresh(report)) {
                 working.add(from);
                 working.addAll(winners);
             }

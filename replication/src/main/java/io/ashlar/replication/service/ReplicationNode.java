@@ -308,6 +308,11 @@ public final class ReplicationNode implements BlockGroups {
         return latencies.slowness().addTo(links.links());
     }
 
+    /** Which side continues if the link between two sites or two servers fails. */
+    public Sides sides() {
+        return environment.tieBreak().sides();
+    }
+
     /** The detector of slow components, which its caller starts. */
     public LatencyMonitor latencies() {
         return latencies;
@@ -382,7 +387,7 @@ public final class ReplicationNode implements BlockGroups {
 
     private void sendHeartbeat() {
         Set<NodeId> nodes = environment.metadata().state().nodes().keySet();
-        Sides sides = environment.tieBreak().sides();
+        Sides sides = sides();
         LeaseMessage.Heartbeat heartbeat =
                 new LeaseMessage.Heartbeat(
                         environment.clock().nanos(),
@@ -398,8 +403,10 @@ public final class ReplicationNode implements BlockGroups {
         environment
                 .tieBreak()
                 .report()
-                .ifPresent(report ->
-                        environment.transport().sendToAll(Lane.LIVENESS, sides.losers(), report));
+                .ifPresent(report -> {
+                    environment.transport().sendToAll(Lane.LIVENESS, sides.losers(), report);
+                    environment.transport().sendToAll(Lane.LIVENESS, sides.winners(), report);
+                });
     }
 
     private long newestConfigIndex() {

@@ -85,7 +85,7 @@ public sealed interface LeaseMessage extends PeerMessage {
     }
 
     /**
-     * A tie-breaker's report to the losing side.
+     * A tie-breaker's report to both sides.
      *
      * @param winners the nodes of the winning side that answer the sender, and are not isolated
      */
