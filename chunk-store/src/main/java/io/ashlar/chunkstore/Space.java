@@ -43,8 +43,12 @@ public record Space(
      * and at least a quarter of the reserve.
      */
     public long headroomBytes() {
-        return Math.max(
-                sizeBytes / HEADROOM_PART_OF_SIZE, reservedBytes / HEADROOM_PART_OF_RESERVE);
+        return Math.max(headroomOf(sizeBytes), reservedBytes / HEADROOM_PART_OF_RESERVE);
+    }
+
+    /** The headroom of a device of this size, unless its reserve is unusually large. */
+    public static long headroomOf(long sizeBytes) {
+        return sizeBytes / HEADROOM_PART_OF_SIZE;
     }
 
     /** Whether more than the headroom is available. */

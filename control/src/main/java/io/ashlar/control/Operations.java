@@ -163,7 +163,7 @@ public final class Operations {
         stopChecks = new StopCheckOperations(control, cluster);
         devices = new DeviceOperations(control, local);
         capacity = new CapacityOperations(control, local, peers);
-        pools = new PoolOperations(control, () -> capacity.all(null));
+        pools = new PoolOperations(control, capacity::answers);
         jobs = new JobOperations(control, cluster, stamps);
         settings = new SettingsOperations(control);
         upgrades = new UpgradeOperations(control, cluster);

@@ -106,13 +106,18 @@ public final class CapacityOperations {
      */
     public Schemas.Capacity all(@Nullable String lost) {
         ControlState state = control.current();
+        return new CapacityViews(state, answers(state))
+                .all(lost == null ? null : Lookup.node(state, lost).id());
+    }
+
+    /** The reports of the nodes that answer. */
+    public Map<NodeId, Schemas.LocalCapacity> answers(ControlState state) {
         NodeId self = local.self().node();
         List<NodeRecord> others =
                 state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
         Map<NodeId, Schemas.LocalCapacity> answers =
                 new TreeMap<>(peers.get(others, Schemas.LocalCapacity.class));
         answers.put(self, local());
-        return new CapacityViews(state, answers)
-                .all(lost == null ? null : Lookup.node(state, lost).id());
+        return answers;
     }
 }

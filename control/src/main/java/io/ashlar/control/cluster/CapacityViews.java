@@ -104,13 +104,15 @@ final class CapacityViews {
                         .sum();
     }
 
+    /** A pool's part of a node's used bytes, by its share of the blocks. */
+    static double usedBytes(LocalCapacity node, Pool pool) {
+        long all = node.blocks().values().stream().mapToLong(n -> n).sum();
+        long ours = node.blocks().getOrDefault(pool.id(), 0L);
+        return all == 0 ? 0 : (double) node.usedBytes() * ours / all;
+    }
+
     private Schemas.PoolCapacity pool(Pool pool) {
-        double used = 0;
-        for (LocalCapacity node : answers.values()) {
-            long all = node.blocks().values().stream().mapToLong(n -> n).sum();
-            long ours = node.blocks().getOrDefault(pool.id(), 0L);
-            used += all == 0 ? 0 : (double) node.usedBytes() * ours / all;
-        }
+        double used = answers.values().stream().mapToDouble(node -> usedBytes(node, pool)).sum();
         long blocks =
                 answers.values().stream()
                         .mapToLong(node -> node.blocks().getOrDefault(pool.id(), 0L))

@@ -1,7 +1,6 @@
 package io.ashlar.control.cluster;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.common.ByteSize;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.metadata.cluster.ClusterCommand;
@@ -9,7 +8,6 @@ import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.model.Command;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** The part of a change of a pool that concerns its erasure code. */
 final class CodingSettings {
@@ -18,11 +16,10 @@ final class CodingSettings {
     /**
      * The command, if the code or the cold time is given. A change of the replicas is checked too.
      */
-    static Optional<Command> command(
-            Pool pool, Schemas.PoolSettings wanted, Supplier<Schemas.Capacity> capacity) {
+    static Optional<Command> command(Pool pool, Schemas.PoolSettings wanted) {
         Optional<ErasureCode> present = pool.coding().code();
         String text = wanted.code();
-        Optional<ErasureCode> code = text == null ? present : parse(text);
+        Optional<ErasureCode> code = code(pool, wanted);
         int replicas = Objects.requireNonNullElse(wanted.replicas(), pool.replicas());
         if (code.isPresent()
                 && (!code.equals(present) || replicas != pool.replicas())
@@ -32,9 +29,6 @@ final class CodingSettings {
         if (code.isEmpty() && wanted.coldSeconds() != null) {
             throw ControlException.invalid("a cold time needs an erasure code", "give 'code' too");
         }
-        if (code.isEmpty() && present.isPresent()) {
-            checkSpace(pool.name(), replicas, capacity.get());
-        }
         return text == null && wanted.coldSeconds() == null
                 ? Optional.empty()
                 : Optional.of(
@@ -43,6 +37,12 @@ final class CodingSettings {
                                 code,
                                 Objects.requireNonNullElse(
                                         wanted.coldSeconds(), pool.coding().coldSeconds())));
+    }
+
+    /** The pool's code after the change. */
+    static Optional<ErasureCode> code(Pool pool, Schemas.PoolSettings wanted) {
+        String text = wanted.code();
+        return text == null ? pool.coding().code() : parse(text);
     }
 
     private static Optional<ErasureCode> parse(String text) {
@@ -68,22 +68,6 @@ final class CodingSettings {
                                     Math.min(code.parity(), replicas - 1)),
                     "use it with %s replicas, or repeat with --force (force: true in the API)"
                             .formatted(code.parity() + 1));
-        }
-    }
-
-    private static void checkSpace(String name, int replicas, Schemas.Capacity capacity) {
-        for (Schemas.PoolCapacity pool : capacity.pools()) {
-            Schemas.EncodedSpace encoded = pool.encoded();
-            long needed =
-                    encoded == null ? 0 : encoded.liveBytes() * replicas - encoded.fragmentBytes();
-            long free = pool.leftBytes() * pool.replicas();
-            if (pool.name().equals(name) && needed > free) {
-                throw ControlException.conflict(
-                        "no_space",
-                        "decoding needs %s more, and %s is free"
-                                .formatted(ByteSize.format(needed), ByteSize.format(free)),
-                        "add disks or nodes first; 'ashlar capacity' shows what is left");
-            }
         }
     }
 }

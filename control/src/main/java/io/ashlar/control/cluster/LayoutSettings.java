@@ -1,10 +1,8 @@
 package io.ashlar.control.cluster;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.common.ByteSize;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Topology;
@@ -64,33 +62,5 @@ final class LayoutSettings {
                     "there is no device class '" + text + "'", "give nvme, ssd, hdd or " + none);
         }
         return named;
-    }
-
-    /**
-     * Refuses to move a pool's replicas to a class that they would fill, which would stop its
-     * writes.
-     */
-    static void checkSpace(Pool pool, PoolLayout wanted, Schemas.Capacity capacity) {
-        String name = wanted.deviceClass().map(DeviceClass::text).orElse("");
-        long needed =
-                capacity.pools().stream()
-                        .filter(each -> each.name().equals(pool.name()))
-                        .mapToLong(PoolOperations::replicatedBytes)
-                        .sum();
-        for (Schemas.ClassCapacity each :
-                Objects.requireNonNullElse(
-                        capacity.deviceClasses(), List.<Schemas.ClassCapacity>of())) {
-            // A pool without a class may be what uses these devices now.
-            long free =
-                    each.leftBytes()
-                            + (pool.layout().deviceClass().isEmpty() ? each.usedBytes() : 0);
-            if (each.name().equals(name) && needed > free) {
-                throw ControlException.conflict(
-                        "no_space",
-                        "the replicas need %s, and the %s devices have room for %s"
-                                .formatted(ByteSize.format(needed), name, ByteSize.format(free)),
-                        "add such disks first; 'ashlar capacity' shows what is left");
-            }
-        }
     }
 }

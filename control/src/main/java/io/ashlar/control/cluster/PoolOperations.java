@@ -2,6 +2,8 @@ package io.ashlar.control.cluster;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.common.ByteSize;
+import io.ashlar.common.ErasureCode;
+import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.views.ClusterViews;
@@ -26,7 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** Requests about pools. */
 public final class PoolOperations {
@@ -34,10 +36,12 @@ public final class PoolOperations {
     private static final int REPLICAS_DEFAULT = 3;
 
     private final ControlAccess control;
-    private final Supplier<Schemas.Capacity> capacity;
+    private final Function<ControlState, Map<NodeId, Schemas.LocalCapacity>> capacities;
 
-    public PoolOperations(ControlAccess control, Supplier<Schemas.Capacity> capacity) {
-        this.capacity = capacity;
+    public PoolOperations(
+            ControlAccess control,
+            Function<ControlState, Map<NodeId, Schemas.LocalCapacity>> capacities) {
+        this.capacities = capacities;
         this.control = control;
     }
 
@@ -127,8 +131,18 @@ public final class PoolOperations {
         replicasAndLayout(state, present, wanted).ifPresent(commands::add);
         compression.ifPresent(
                 each -> commands.add(new ClusterCommand.CompressPool(pool.id(), each)));
-        CodingSettings.command(present, wanted, capacity).ifPresent(commands::add);
-        inApplicableOrder(state, commands).forEach(control::submit);
+        CodingSettings.command(present, wanted).ifPresent(commands::add);
+        List<Command> ordered = inApplicableOrder(state, commands);
+        PoolLayout layout = LayoutSettings.of(state, present.layout(), wanted);
+        Optional<ErasureCode> code = CodingSettings.code(present, wanted);
+        if (PoolSpace.isAffectedBy(present, layout, code)) {
+            new PoolSpace(state, present, capacities.apply(state))
+                    .check(
+                            layout,
+                            Objects.requireNonNullElse(wanted.replicas(), present.replicas()),
+                            code);
+        }
+        ordered.forEach(control::submit);
         return named(control.current(), name);
     }
 
@@ -146,10 +160,10 @@ public final class PoolOperations {
                                 : pool.replicas());
         if (replicas > pool.replicas()) {
             checkDomains(state, replicas);
-            checkSpace(capacity.get(), pool.name(), replicas);
-        }
-        if (!layout.deviceClass().equals(pool.layout().deviceClass())) {
-            LayoutSettings.checkSpace(pool, layout, capacity.get());
+            checkSpace(
+                    new CapacityViews(state, capacities.apply(state)).all(null),
+                    pool.name(),
+                    replicas);
         }
         boolean setsReplicas =
                 wanted.replicas() != null || wanted.inSyncMin() != null || beginsToSpan;
@@ -200,7 +214,7 @@ public final class PoolOperations {
     }
 
     /** The raw bytes of a pool's replicas. */
-    static long replicatedBytes(Schemas.PoolCapacity pool) {
+    private static long replicatedBytes(Schemas.PoolCapacity pool) {
         return pool.usedBytes() - (pool.encoded() == null ? 0 : pool.encoded().fragmentBytes());
     }
 
