@@ -7,12 +7,12 @@
     :type           :invoke, then :ok, :fail (certainly no effect) or :info (indeterminate)
     :process        an integer; a process has one call at a time
     :workload, :f, :value   see each checker
-    :host, :protocol, :error, :hard-error?   optional
+    :host, :protocol, :error, :hard-error?, :medium-error   optional
     :attempts       optional: a slow call's failed attempts, each {:path :reason :millis}
 
   An invocation without a completion counts as :info. A fault is two operations of the process
   :nemesis, with :f :start and :stop, and the :value {:id :kind :nodes :detail :majority? :alone?
-  :cache-loss?}."
+  :cache-loss? :promise}."
   (:import (java.util ArrayList HashMap TreeMap)))
 
 (def never

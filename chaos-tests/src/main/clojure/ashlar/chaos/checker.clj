@@ -1,5 +1,6 @@
 (ns ashlar.chaos.checker
-  "Runs all checkers on a run: {:history :logs :replicas :links :splits :options :violations :problems}.
+  "Runs all checkers on a run: {:history :logs :replicas :links :splits :samples :work :options
+  :violations :problems}.
 
   `ashlar.chaos.calls` describes the history, and each checker the calls of its workload. The options
   :progress-timeout-seconds and :analysis-timeout-seconds override the defaults below."
@@ -7,14 +8,17 @@
             [ashlar.chaos.checker.admin :as admin]
             [ashlar.chaos.checker.clone :as clone]
             [ashlar.chaos.checker.durability :as durability]
+            [ashlar.chaos.checker.ending :as ending]
             [ashlar.chaos.checker.handover :as handover]
             [ashlar.chaos.checker.logs :as logs]
             [ashlar.chaos.checker.progress :as progress]
             [ashlar.chaos.checker.register :as register]
             [ashlar.chaos.checker.replicas :as replicas]
             [ashlar.chaos.checker.snapshot :as snapshot]
+            [ashlar.chaos.checker.space :as space]
             [ashlar.chaos.checker.transfer :as transfer]
             [ashlar.chaos.checker.transport :as transport]
+            [ashlar.chaos.checker.truth :as truth]
             [ashlar.chaos.checker.verdict :as verdict]
             [ashlar.chaos.waits :as waits]
             [clojure.string :as str])
@@ -94,6 +98,9 @@
                        [:client-errors #(check-errors all-calls (:violations run))]
                        [:progress #(progress/check all-calls all-waits faults progress-limit)]
                        [:replicas #(replicas/check (:replicas run))]
+                       [:truth #(truth/check all-calls faults (:samples run))]
+                       [:ending #(ending/check (:work run))]
+                       [:space #(space/check (:samples run) faults)]
                        [:logs #(logs/check (:logs run) faults)]
                        [:completion #(check-completion (:problems run))])
         analyses (cond-> analyses

@@ -25,6 +25,8 @@
 
 (def ^:private scsi-miscompare 0x1d00)
 (def ^:private scsi-out-of-space 0x2707)
+(def ^:private scsi-unrecovered-read 0x1100)
+(def ^:private nvme-unrecovered-read 0x281)
 (def ^:private nvme-out-of-space 0x081)
 (def ^:private nvme-invalid-namespace 0x00b)
 
@@ -146,6 +148,12 @@
       hard? (assoc :hard-error? true)
       (and (instance? NvmeError e) (= nvme-invalid-namespace (NvmeError/.status e))) (assoc :unmapped? true))))
 
+(defn- medium-error? [e]
+  (condp instance? e
+    HardError (= scsi-unrecovered-read (.asc (HardError/.result e)))
+    NvmeError (= nvme-unrecovered-read (NvmeError/.status e))
+    false))
+
 (def ^:private attempts-min-millis 1000)
 
 (defn- explained
@@ -163,7 +171,8 @@
   [host volume sector length decode]
   (explained #(try
                 {:type :ok :value (decode (read-sectors host volume sector length))}
-                (catch IOException e (failure :fail e)))))
+                (catch IOException e
+                  (cond-> (failure :fail e) (medium-error? e) (assoc :medium-error (:name volume)))))))
 
 (defn write! [host volume sector data]
   (explained #(try

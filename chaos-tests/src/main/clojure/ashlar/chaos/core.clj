@@ -16,7 +16,9 @@
             [ashlar.chaos.links :as links]
             [ashlar.chaos.nemesis :as nemesis]
             [ashlar.chaos.paths :as paths]
+            [ashlar.chaos.promises :as promises]
             [ashlar.chaos.replicas :as replicas]
+            [ashlar.chaos.reports :as reports]
             [ashlar.chaos.scratch :as scratch]
             [ashlar.chaos.splits :as splits]
             [ashlar.chaos.workload.admin :as admin]
@@ -68,14 +70,32 @@
                          #(let [completion (read! process)]
                             (or (= :ok (:type completion)) (:hard-error? completion))))))
 
+(defn- may-kill?
+  "The nodes of a deployed cluster are killed only on request."
+  [{:keys [inventory faults]}]
+  (or (nil? inventory) (some #{:kill} faults)))
+
+(defn- test-promise!
+  "Stops the nodes that `promised` finds, if any, reads the hosts' blocks, and lets the cluster heal."
+  [{:keys [cluster interrupted] :as env} opened {:keys [seed] :as options} promised]
+  (when-let [stop (and (may-kill? options) (not (realized? interrupted)) (promised cluster seed))]
+    (promises/test! env stop (for [[workload {{:keys [host reads]} :final}] opened
+                                   :when host
+                                   :let [process (process env workload host)]
+                                   read! reads]
+                               #(read! process))))
+  (nemesis/await-health! cluster interrupted))
+
 (defn- inject-faults!
-  "Returns when the time is up and the cluster has healed."
-  [{:keys [cluster stop interrupted say] :as env} {:keys [seed minutes faults]}]
+  "Returns when the time is up, and the cluster has healed or agrees to the stop of a node."
+  [{:keys [cluster stop interrupted say] :as env} {:keys [seed minutes faults] :as options}]
   (future (deref interrupted (long (* minutes 60000)) nil)
           (deliver stop true))
   (guarded env "fault" #(nemesis/run-episodes! env (generator/episodes seed faults)))
   (say "the faults have ended")
-  (nemesis/await-health! cluster interrupted))
+  (when-not (and (may-kill? options)
+                 (concurrent/poll 60 #(or (realized? interrupted) (promises/ok-to-stop cluster seed))))
+    (nemesis/await-health! cluster interrupted)))
 
 (defn- observing-links
   "Calls `f`. In a run on UCX, notes the state of the links before, during and after the call."
@@ -115,7 +135,9 @@
     (if (realized? interrupted)
       {:error "the run was interrupted"}
       (do (some-> encoded deref coding/outcome say)
+          (test-promise! env opened options promises/ok-to-stop)
           (final-reads! env opened)
+          (when code (test-promise! env opened options promises/failures-survived))
           (replicas/final-state cluster (:volumes env) (some #{:bit-flip} faults)
                                 #(await-catch-up! env))))))
 
@@ -134,7 +156,12 @@
              :target (:target (cluster/ask cluster "/v1/status"))
              :scratch (scratch/scratch cluster (:pools splits) say) :paths (paths/open cluster)
              :recorder (history/recorder) :hosts (atom []) :problems (atom []) :links (atom nil)}
+        former-job (reports/newest-job cluster)
+        ended (promise)
+        watched (reports/watch env ended)
         replicas (guarded env "run" #(exercise! env options))
+        work (guarded env "jobs" #(reports/final-work env former-job))
+        samples (guarded env "health" #(do (deliver ended true) @watched))
         split-outcome (some->> splits (splits/outcome cluster))
         violations (guarded env "hosts" #(mapv str (mapcat client/disconnect @(:hosts env))))]
     (guarded env "paths" #(paths/close! (:paths env)))
@@ -144,6 +171,8 @@
      :replicas (or replicas {:error "the run did not reach its end"})
      :links @(:links env)
      :splits split-outcome
+     :samples samples
+     :work work
      :options options
      :violations violations
      :problems @(:problems env)}))

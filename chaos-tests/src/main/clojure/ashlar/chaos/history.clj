@@ -5,11 +5,16 @@
 (defn recorder []
   {:events (ArrayList.) :began (System/nanoTime) :processes (atom -1)})
 
+(defn now
+  "Nanoseconds since the start of the run."
+  [{:keys [began]}]
+  (- (System/nanoTime) (long began)))
+
 (defn record!
   "Appends an event, with its :index and :time."
-  [{:keys [^ArrayList events began]} event]
+  [{:keys [^ArrayList events] :as recorder} event]
   (locking events
-    (.add events (assoc event :index (.size events) :time (- (System/nanoTime) (long began))))))
+    (.add events (assoc event :index (.size events) :time (now recorder)))))
 
 (defn events [{:keys [events]}]
   (locking events (vec events)))

@@ -9,6 +9,8 @@
   {:history (histories/history (w 0 1 1) (r 2 3 1))
    :logs {1 "2026-12-01T10:00:00.000Z INFO  [main] Main: ready\n"}
    :replicas {:groups [{:id "1.0" :wanted 2 :digests {1 {"c" "aa"} 2 {"c" "aa"}}}]}
+   :samples [{:time 0 :devices [{:node 1 :id "d" :writable true}]}]
+   :work {:jobs []}
    :options {:seed 4711}})
 
 (defn- validity [id & {:as changes}]
@@ -23,6 +25,10 @@
     :unknown {:history []}
     :unknown {:problems ["a fault could not be injected"]}
     :unknown {:history (histories/history (w 0 1 1) (w 2 3 1) (r 4 5 1))}
+    false {:samples [{:time 0 :devices [{:node 1 :id "d" :writable false}]}]}
+    false {:work {:jobs [{:id 1 :kind "REBUILD" :state "RUNNING"}]}}
+    false {:history (histories/history (w 0 1 1) (r 2 3 1) {:kind :kill :promise "ok-to-stop" :from 4 :to 9}
+                                       (assoc (r 5 6 1) :type :fail))}
     false {:violations ["StatSN out of order"] :problems ["also this"]}
     false {:history (histories/history (w 0 1 1) (r 2 3 1) (w 4 5 2 :type :fail :hard-error? true))}))
 

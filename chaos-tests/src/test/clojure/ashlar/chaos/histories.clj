@@ -18,7 +18,7 @@
                               [to (if kind
                                     (assoc fault :f :stop)
                                     (merge op {:type :ok :value (:result spec (:value spec))}
-                                           (select-keys spec [:type :error :hard-error?])))]]
+                                           (select-keys spec [:type :error :hard-error? :medium-error])))]]
              :when seconds]
          (assoc event :time (long (* 1e9 seconds))))
        (sort-by :time)
