@@ -1,10 +1,14 @@
 package io.ashlar.systemtests.administration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.common.FormatVersion;
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.ImageDigest;
+import io.ashlar.systemtests.cluster.NodeApi;
 import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -24,8 +28,6 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -40,6 +42,7 @@ final class ReleasedDataIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Path RELEASED = HOME.resolve("../shared/released").normalize();
     private static final Duration UNPACK_TIMEOUT = Duration.ofMinutes(1);
+    private static final long ENCODED_BYTES_MIN = 1 << 20;
     private static final List<String> FIELDS =
             List.of("bytes", "logicalBlockBytes", "pool", "durability", "labels", "identity");
 
@@ -48,14 +51,47 @@ final class ReleasedDataIT {
         void run(DevCluster cluster, JsonNode digests) throws Exception;
     }
 
-    /**
-     * The oldest data passes through every migration, and the newest is what users upgrade from.
-     */
-    @ParameterizedTest
-    @ValueSource(strings = {"add8f14", "612d197"})
-    void whatReleasedVersionsStoredIsThere(String release) throws Exception {
+    /** The oldest data passes through every migration. */
+    @Test
+    void whatTheFirstReleaseStoredIsThere() throws Exception {
         assumeReleasedData();
-        check(RELEASED.resolve(release), ReleasedDataIT::assertExport);
+        check(RELEASED.resolve("add8f14"), ReleasedDataIT::assertExport);
+    }
+
+    /** The newest data is what users upgrade from. It has stripes and a locked snapshot. */
+    @Test
+    void encodedDataAndALockSurviveTheUpgrade() throws Exception {
+        assumeReleasedData();
+        check(
+                RELEASED.resolve("d2d2ae4"),
+                (cluster, digests) -> {
+                    assertExport(cluster, digests);
+                    assertEncodedAndLocked(cluster, 3);
+                    cluster.ashlar(1, "upgrade", "finalize", "--yes").orThrow();
+                    assertEncodedAndLocked(cluster, FormatVersion.NEWEST.number());
+                    assertThat(cluster.scrub().findValues("damaged"))
+                            .isNotEmpty()
+                            .allMatch(count -> count.asLong() == 0);
+                    assertContents(cluster, digests);
+                });
+    }
+
+    private static void assertEncodedAndLocked(DevCluster cluster, int format) throws Exception {
+        NodeApi api = cluster.api(1);
+        assertThat(api.get("/v1/upgrade").at("/formats/version").asInt()).isEqualTo(format);
+        assertThat(api.get("/v1/pools/cold").at("/coding/code").asString()).isEqualTo("2+1");
+        Waiting.until(
+                "the primaries have counted the stripes",
+                Duration.ofMinutes(1),
+                () ->
+                        api.get("/v1/capacity").findValues("liveBytes").stream()
+                                        .mapToLong(JsonNode::asLong)
+                                        .sum()
+                                >= ENCODED_BYTES_MIN);
+        String snapshot = "/v1/volumes/coded/snapshots/locked";
+        assertThat(api.get(snapshot).hasNonNull("lockedUntil")).isTrue();
+        assertThatThrownBy(() -> api.change("DELETE", snapshot, ""))
+                .hasMessageContaining("\"code\":\"locked\"");
     }
 
     @Test
