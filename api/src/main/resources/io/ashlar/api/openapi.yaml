@@ -426,7 +426,8 @@ paths:
       summary: Replace a failed device with a new one.
       description: >-
         The contents of its directory are moved to the subdirectory `aside-DEVICE`. Unless forced,
-        this is refused if the device holds the only up-to-date replica of a placement group.
+        this is refused if the device may hold data of which no other replica works. Payloads whose
+        index is lost are deleted, unless that applies.
       x-ashlar-audit: replaced disk {device} of node {node}
       x-ashlar-role: admin
       x-ashlar-verbs: [device replace]
@@ -3326,6 +3327,9 @@ components:
         deviceClass: {type: [string, 'null'], description: '`nvme`, `ssd` or `hdd`; absent before format version 3'}
         indexDirectory: {type: [string, 'null'], description: 'Where its index and journal are, if not in `directory`'}
         disks: {type: [array, 'null'], items: {$ref: '#/components/schemas/Disk'}, description: 'The disks that it is on; for a failed device, as last seen'}
+        hasHeadroom: {type: [boolean, 'null'], description: 'Whether rebuilds, moves, encoding and decoding may write to it'}
+        indexNearlyFull: {type: [boolean, 'null'], description: Of the disk of `indexDirectory`}
+        indexFull: {type: [boolean, 'null'], description: Whether it refuses writes because that disk is full}
     DeviceSettings:
       type: object
       additionalProperties: false

@@ -141,6 +141,11 @@ public interface ChunkDevice extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** The space of the disk of {@link #indexDirectory}. */
+    default Optional<IndexSpace> indexSpace() {
+        return Optional.empty();
+    }
+
     /** The class that its disk appears to have. */
     default DeviceClass detectedClass() {
         return DeviceClass.SSD;

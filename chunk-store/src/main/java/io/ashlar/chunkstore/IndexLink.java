@@ -3,6 +3,7 @@ package io.ashlar.chunkstore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /**
@@ -11,6 +12,9 @@ import java.util.Optional;
  */
 public final class IndexLink {
     public static final String NAME = "index";
+
+    /** The new link, while {@link #redirect} runs. */
+    public static final String NEXT_NAME = NAME + ".part";
 
     private IndexLink() {}
 
@@ -35,5 +39,26 @@ public final class IndexLink {
     /** What the link names, if that does not exist, as on a disk that is not mounted. */
     public static Optional<Path> missingTarget(Path device) {
         return target(device).filter(_ -> !Files.isDirectory(device.resolve(NAME)));
+    }
+
+    /**
+     * The directory of the same name in {@code parent}, if the link's target is missing and that
+     * exists: its disk has another mount point.
+     */
+    public static Optional<Path> movedTarget(Path device, Optional<Path> parent) {
+        return missingTarget(device)
+                .flatMap(former -> parent.map(path -> path.resolve(former.getFileName())))
+                .filter(Files::isDirectory);
+    }
+
+    /** Replaces the link atomically and durably. The device must not be open. */
+    public static void redirect(Path device, Path target) throws IOException {
+        Path next = device.resolve(NEXT_NAME);
+        Files.deleteIfExists(next);
+        Files.move(
+                Files.createSymbolicLink(next, target),
+                device.resolve(NAME),
+                StandardCopyOption.ATOMIC_MOVE);
+        Directories.fsync(device);
     }
 }

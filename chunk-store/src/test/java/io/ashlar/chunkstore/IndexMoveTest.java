@@ -81,6 +81,24 @@ class IndexMoveTest {
         verifyAndWrite();
     }
 
+    /** The reserve stands in for other files, since the test cannot fill the file system. */
+    @Test
+    void theSpaceOfTheIndexDiskIsReported() throws IOException {
+        try (TestDevice open = new TestDevice(config)) {
+            assertThat(open.device.indexSpace()).isEmpty();
+        }
+        place("ssd");
+        long free = Files.getFileStore(home).getUsableSpace();
+        for (long reserve : List.of(config.reserveBytes(), 2 * free, 8 * free)) {
+            try (TestDevice open = new TestDevice(config.withReserveBytes(reserve))) {
+                IndexSpace space = open.device.indexSpace().orElseThrow();
+                assertThat(space.isNearlyFull(100)).isEqualTo(reserve > free);
+                assertThat(space.isNearlyFull(0)).isTrue();
+                assertThat(space.isFull()).isEqualTo(reserve > 4 * free);
+            }
+        }
+    }
+
     @Test
     void aMoveThatFailsChangesNothing() {
         assertThatThrownBy(() -> place("absent")).isInstanceOf(IOException.class);

@@ -161,7 +161,7 @@ public final class Operations {
         cluster = new ClusterOperations(control, local, peers);
         nodes = new NodeOperations(control, cluster, local, stamps);
         stopChecks = new StopCheckOperations(control, cluster);
-        devices = new DeviceOperations(control, local);
+        devices = new DeviceOperations(control, cluster, local);
         capacity = new CapacityOperations(control, local, peers);
         pools = new PoolOperations(control, capacity::answers);
         jobs = new JobOperations(control, cluster, stamps);

@@ -132,6 +132,7 @@ public final class DeviceDirectory {
                             DeviceIdentity.FILE + ".part",
                             DATABASE,
                             IndexLink.NAME,
+                            IndexLink.NEXT_NAME,
                             BLOCKS,
                             PAGES,
                             SYNCED,
@@ -156,6 +157,19 @@ public final class DeviceDirectory {
                             + " ("
                             + e
                             + "); mount a disk that works there",
+                    e);
+        }
+    }
+
+    /** See {@link io.ashlar.chunkstore.service.RocksChunkDevice#deletePayloads}. */
+    public static void deletePayloads(Path aside) {
+        try {
+            Files.deleteIfExists(aside.resolve(BLOCKS));
+            Files.deleteIfExists(aside.resolve(PAGES));
+        } catch (IOException e) {
+            throw new DeviceException(
+                    "the payloads in %s cannot be deleted (%s); mount a disk that works there"
+                            .formatted(aside, e),
                     e);
         }
     }

@@ -7,6 +7,7 @@ import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.Directories;
 import io.ashlar.chunkstore.GroupContents;
 import io.ashlar.chunkstore.IndexLink;
+import io.ashlar.chunkstore.IndexSpace;
 import io.ashlar.chunkstore.Inspection;
 import io.ashlar.chunkstore.NoSpace;
 import io.ashlar.chunkstore.QueueActivity;
@@ -457,6 +458,11 @@ public final class RocksDevice implements ChunkDevice {
     @Override
     public DeviceClass detectedClass() {
         return detectedClass;
+    }
+
+    @Override
+    public Optional<IndexSpace> indexSpace() {
+        return gauge.indexSpace();
     }
 
     @Override

@@ -106,6 +106,15 @@ public final class RocksChunkDevice {
     }
 
     /**
+     * Frees the space of the payloads in a directory that {@link #setAside} has returned. Blocking.
+     *
+     * @throws DeviceException if that fails
+     */
+    public static void deletePayloads(Path aside) {
+        DeviceDirectory.deletePayloads(aside);
+    }
+
+    /**
      * The identity that a directory was formatted with, or empty if it holds no device.
      *
      * @throws DeviceException if the identity is damaged or of an unknown version

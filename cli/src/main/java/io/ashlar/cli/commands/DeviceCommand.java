@@ -4,12 +4,19 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.common.CliException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** {@code ashlar device}. */
 @Command(name = "device", description = "Drain devices, set their class, and replace failed ones.")
@@ -89,34 +96,94 @@ public final class DeviceCommand {
             name = "replace",
             description =
                     "Replace a failed device with a new one. The contents of its directory are"
-                            + " moved to the subdirectory 'aside-DEVICE', and never deleted;"
+                            + " moved to the subdirectory 'aside-DEVICE', except payloads whose index is lost;"
                             + " mount a new disk first if the old one is broken. The new device"
                             + " is filled from the other replicas.")
     void replace(
             @Mixin Connection connection,
             @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NODE", description = "The node's id.") int node,
-            @Parameters(paramLabel = "DEVICE", description = DEVICE_HELP) UUID device,
+            @Parameters(paramLabel = "DEVICE", arity = "0..1", description = DEVICE_HELP)
+                    @Nullable UUID device,
+            @Option(
+                            names = "--index",
+                            paramLabel = "DIRECTORY",
+                            description =
+                                    "Instead of DEVICE: all failed devices whose index was on the disk that is mounted there.")
+                    @Nullable Path index,
             @Option(
                             names = "--force",
                             description =
-                                    "Replace it even if it holds the only up-to-date replica of"
-                                            + " some data.")
+                                    "Replace it even if it may hold the last replica of some data.")
                     boolean force) {
-        confirmation.change(
-                connection,
+        var request = new Schemas.ReplaceDevice(force);
+        if (device != null && index == null) {
+            confirmation.change(
+                    connection,
+                    new Confirmation.Action(
+                            "set aside what is left on device " + device + " of node " + node,
+                            false),
+                    "POST",
+                    replacePath(node, device),
+                    request,
+                    json -> replaced(node, json));
+        } else if (device == null && index != null) {
+            replaceAll(connection, confirmation, node, index, request);
+        } else {
+            throw connection.usage("give either DEVICE or --index");
+        }
+    }
+
+    /** Replaces none unless all may be replaced. */
+    private static void replaceAll(
+            Connection connection,
+            Confirmation confirmation,
+            int node,
+            Path index,
+            Schemas.ReplaceDevice request) {
+        ClusterClient client = connection.client();
+        List<UUID> devices =
+                client.get("/v1/nodes/" + node, Schemas.Node.class).devices().stream()
+                        .filter(each ->
+                                each.failure() != null
+                                        && each.indexDirectory() != null
+                                        && index.normalize()
+                                                .equals(Path.of(each.indexDirectory()).getParent()))
+                        .map(Schemas.Device::id)
+                        .toList();
+        if (devices.isEmpty()) {
+            throw CliException.failed(
+                    "node %s reports no failed device with its index in %s; see 'ashlar node show %s'"
+                            .formatted(node, index, node));
+        }
+        devices.forEach(
+                each -> client.change("POST", replacePath(node, each) + "?dryRun=true", request));
+        var action =
                 new Confirmation.Action(
-                        "set aside what is left on device " + device + " of node " + node, false),
-                "POST",
-                "/v1/nodes/" + node + "/devices/" + device + "/replace",
-                new Schemas.ReplaceDevice(force),
-                json ->
-                        "device "
-                                + ClusterClient.convert(json, Schemas.DeviceReplaced.class).device()
-                                + " takes the place of "
-                                + device
-                                + " on node "
-                                + node
-                                + "; 'ashlar status' shows the rebuild\n");
+                        "format the devices %s of node %s".formatted(devices, node), false);
+        ArrayNode results = JsonNodeFactory.instance.arrayNode();
+        if (confirmation.isDryRun()) {
+            connection.print(results, () -> Confirmation.would(action));
+            return;
+        }
+        confirmation.confirm(action);
+        devices.forEach(
+                each -> results.add(client.change("POST", replacePath(node, each), request)));
+        connection.print(
+                results,
+                () ->
+                        results.valueStream()
+                                .map(json -> replaced(node, json))
+                                .collect(Collectors.joining()));
+    }
+
+    private static String replacePath(int node, UUID device) {
+        return "/v1/nodes/" + node + "/devices/" + device + "/replace";
+    }
+
+    private static String replaced(int node, JsonNode json) {
+        var result = ClusterClient.convert(json, Schemas.DeviceReplaced.class);
+        return "device %s takes the place of %s on node %s; 'ashlar status' shows the rebuild\n"
+                .formatted(result.device(), result.failed(), node);
     }
 }

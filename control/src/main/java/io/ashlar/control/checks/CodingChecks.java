@@ -2,8 +2,10 @@ package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.control.views.HealthRules;
+import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.cluster.FragmentRedundancy;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
@@ -14,6 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The fragments of erasure-coded pools. */
 public final class CodingChecks {
@@ -102,17 +105,53 @@ public final class CodingChecks {
                                             code.width(),
                                             coding.layout().openDomains()),
                             "add or uncordon a node, or choose a narrower code with 'ashlar pool set --code'"));
-        } else if (code == null
-                && survey.answers().values().stream()
+        } else {
+            checkSpace(pool, survey, raise);
+        }
+    }
+
+    private static void checkSpace(Pool pool, ClusterSurvey survey, Consumer<Condition> raise) {
+        ErasureCode code = pool.coding().code().orElse(null);
+        // Until then, primaries know only the free percentage of a member's fullest device.
+        boolean goesByPercent = code == null && survey.state().versions().active() < 4;
+        Set<DeviceId> low =
+                survey.answers().values().stream()
                         .flatMap(answer -> answer.devices().stream())
-                        .anyMatch(CodingChecks::isLow)) {
+                        .filter(device -> device.failure() == null)
+                        .filter(device ->
+                                Boolean.FALSE.equals(device.hasHeadroom())
+                                        || (goesByPercent && isLow(device)))
+                        .map(device -> new DeviceId(device.id()))
+                        .collect(Collectors.toSet());
+        long domains =
+                pool.coding().layout().targets().stream()
+                        .filter(target -> target.isOpen() && !low.contains(target.device()))
+                        .map(FragmentLayout.Target::domain)
+                        .distinct()
+                        .count();
+        if (code != null && domains < code.width()) {
             raise.accept(
                     HealthCode.ENCODING_BLOCKED.about(
                             "pool/" + pool.name(),
-                            "pool %s: decoding waits, since a device has less than %s %% free"
-                                    .formatted(pool.name(), PoolCoding.LOW_SPACE_PERCENT),
+                            "pool %s: code %s needs free space in %s failure domains, and %s have some"
+                                    .formatted(pool.name(), code, code.width(), domains),
+                            "add disks to the full nodes, delete data, or change the code with 'ashlar pool set --code'"));
+        } else if (code == null
+                && (goesByPercent ? !low.isEmpty() : hasReplicaOn(pool, low, survey))) {
+            raise.accept(
+                    HealthCode.ENCODING_BLOCKED.about(
+                            "pool/" + pool.name(),
+                            "pool %s: decoding waits, since a device has too little free space"
+                                    .formatted(pool.name()),
                             "add disks, or set a code again with 'ashlar pool set --code'"));
         }
+    }
+
+    private static boolean hasReplicaOn(Pool pool, Set<DeviceId> devices, ClusterSurvey survey) {
+        return survey.state().placementGroups().values().stream()
+                .filter(group -> group.id().pool() == pool.id())
+                .flatMap(group -> group.members().values().stream())
+                .anyMatch(member -> devices.contains(member.device()));
     }
 
     private static boolean isLow(Schemas.Device device) {

@@ -48,7 +48,11 @@ public enum HealthCode {
     DISK_WORN(WARNING, "It is more likely to fail than other disks."),
     DISK_HOT(WARNING, "It may slow down, and wears out sooner."),
     SMART_REPORTS_STALE(WARNING, "A failing disk may go unnoticed."),
-    DEVICE_FULL(CRITICAL, "Writes to its placement groups fail."),
+    DEVICE_FULL(CRITICAL, "Writes to its placement groups fail, and background work waits."),
+    BACKGROUND_WRITES_STOPPED(
+            WARNING, "Rebuilds, moves, restores, encoding and decoding that need the device wait."),
+    INDEX_DISK_NEARLY_FULL(
+            WARNING, "All devices with an index there refuse writes when it is full."),
     DEVICE_NEARLY_FULL(WARNING, "Writes will fail when it is full."),
     SCRUB_OVERDUE(WARNING, "Damaged replicas may go unnoticed until no intact one is left."),
     METADATA_DISK_LOW(WARNING, "The node stops if it cannot write its Raft log."),

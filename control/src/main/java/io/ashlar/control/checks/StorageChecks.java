@@ -2,7 +2,12 @@ package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
 import io.ashlar.metadata.cluster.ScrubMark;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Devices, and what scrubs have found on them. */
@@ -11,12 +16,16 @@ final class StorageChecks {
             "add disks or nodes, discard unused blocks on the hosts (fstrim), or delete snapshots"
                     + " or volumes; a deleted volume keeps its space until 'ashlar volume purge'";
 
+    private static final String FREE_INDEX_SPACE =
+            "delete other files there, or give some devices another disk in indexDirectories and restart the node";
+
     private StorageChecks() {}
 
     static void run(ClusterSurvey survey, Consumer<Condition> raise) {
 
         for (Schemas.Local answer : survey.answers().values()) {
-            answer.devices().forEach(device -> checkDevice(answer.node(), device, raise));
+            answer.devices().forEach(device -> checkDevice(survey, answer.node(), device, raise));
+            checkIndexDisks(answer, raise);
             DiskChecks.check(answer.node(), answer.devices(), answer.wallMillis(), raise);
             Schemas.NodeScrub scrub = answer.scrub();
             if (scrub != null) {
@@ -42,7 +51,8 @@ final class StorageChecks {
         }
     }
 
-    private static void checkDevice(int node, Schemas.Device device, Consumer<Condition> raise) {
+    private static void checkDevice(
+            ClusterSurvey survey, int node, Schemas.Device device, Consumer<Condition> raise) {
         String subject = "device/" + device.id();
         String name = "node " + node + ": device " + device.id();
         if (device.failure() != null) {
@@ -54,8 +64,14 @@ final class StorageChecks {
                                     + device.failure()
                                     + ")"
                                     + DiskChecks.location(device),
-                            "replace it with 'ashlar device replace %s %s'"
-                                    .formatted(node, device.id())));
+                            remedyOfFailure(survey, node, device)));
+        } else if (Boolean.TRUE.equals(device.indexFull())) {
+            raise.accept(
+                    HealthCode.DEVICE_FULL.about(
+                            subject,
+                            "%s refuses writes, since the disk of its index, %s, is full"
+                                    .formatted(name, indexDisk(device)),
+                            FREE_INDEX_SPACE));
         } else if (Boolean.FALSE.equals(device.writable())) {
             raise.accept(
                     HealthCode.DEVICE_FULL.about(
@@ -65,6 +81,49 @@ final class StorageChecks {
                     HealthCode.DEVICE_NEARLY_FULL.about(
                             subject, name + " is nearly full", FREE_SPACE));
         }
+        if (Boolean.TRUE.equals(device.writable()) && Boolean.FALSE.equals(device.hasHeadroom())) {
+            raise.accept(
+                    HealthCode.BACKGROUND_WRITES_STOPPED.about(
+                            subject,
+                            name + " keeps its remaining space for hosts' writes",
+                            FREE_SPACE));
+        }
+    }
+
+    private static String remedyOfFailure(ClusterSurvey survey, int node, Schemas.Device device) {
+        Optional<String> loss = LastCopies.on(survey, new NodeId(node), new DeviceId(device.id()));
+        if (loss.isPresent()) {
+            return "do not replace or erase it: it %s; bring back this or the other disks and nodes, or see docs/recovery.md"
+                    .formatted(loss.get());
+        }
+        String replace =
+                "replace it with 'ashlar device replace %s %s'".formatted(node, device.id());
+        return device.indexDirectory() == null
+                ? replace
+                : "%s, or, if the disk of its index is lost, all devices of that with 'ashlar device replace %s --index %s'"
+                        .formatted(replace, node, indexDisk(device));
+    }
+
+    private static void checkIndexDisks(Schemas.Local answer, Consumer<Condition> raise) {
+        List<String> disks =
+                answer.devices().stream()
+                        .filter(device -> Boolean.TRUE.equals(device.indexNearlyFull()))
+                        .map(StorageChecks::indexDisk)
+                        .distinct()
+                        .toList();
+        if (!disks.isEmpty()) {
+            raise.accept(
+                    HealthCode.INDEX_DISK_NEARLY_FULL.about(
+                            Subjects.node(answer.node()),
+                            "node %s: the disk of the indexes in %s is nearly full"
+                                    .formatted(answer.node(), String.join(" and ", disks)),
+                            FREE_INDEX_SPACE));
+        }
+    }
+
+    /** The directory that indexDirectories names. */
+    private static String indexDisk(Schemas.Device device) {
+        return String.valueOf(Path.of(String.valueOf(device.indexDirectory())).getParent());
     }
 
     private static void checkConsistency(

@@ -3,6 +3,7 @@ package io.ashlar.control.cluster;
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Health;
 import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.IndexSpace;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -156,6 +158,7 @@ public final class ClusterOperations {
                 device.failure()
                         .or(() -> device.device().flatMap(ChunkDevice::failure))
                         .orElse(null);
+        Optional<IndexSpace> index = device.device().flatMap(ChunkDevice::indexSpace);
         List<Schemas.Disk> disks = local.disks(device.id());
         return new Schemas.Device(
                 device.id().value(),
@@ -173,8 +176,16 @@ public final class ClusterOperations {
                 node != null && node.isDraining(device.id()),
                 CodingViews.anyPool(state, coding -> coding.holders().containsKey(device.id())),
                 LayoutViews.classOf(node, device.id()),
-                device.indexDirectory().map(Path::toString).orElse(null),
-                disks.isEmpty() ? null : disks);
+                (failure == null
+                                ? device.indexDirectory()
+                                : device.indexDisk()
+                                        .map(disk -> disk.resolve(device.id().toString())))
+                        .map(Path::toString)
+                        .orElse(null),
+                disks.isEmpty() ? null : disks,
+                space != null && space.hasHeadroom() && failure == null,
+                index.map(each -> each.isNearlyFull(local.nearlyFullPercent())).orElse(null),
+                index.map(IndexSpace::isFull).orElse(null));
     }
 
     /** The status as the caller's project may see it. */

@@ -66,9 +66,10 @@ public interface LocalNode {
     /**
      * Replaces a failed device with an empty one, and returns the new id.
      *
+     * @param mayBeLastCopy whether to keep its files even if they are useless without their index
      * @throws io.ashlar.chunkstore.DeviceException with a message of the form "problem; remedy"
      */
-    DeviceId replace(DeviceId failed);
+    DeviceId replace(DeviceId failed, boolean mayBeLastCopy);
 
     /** The usage in percent at which a device counts as nearly full. */
     int nearlyFullPercent();

@@ -162,6 +162,9 @@ public final class ClusterViews {
                 null,
                 LayoutViews.classOf(node, id),
                 null,
+                null,
+                null,
+                null,
                 null);
     }
 

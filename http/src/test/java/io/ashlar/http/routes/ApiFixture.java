@@ -100,6 +100,11 @@ public class ApiFixture {
     final Set<Integer> heartbeats = new HashSet<>();
 
     final Map<Integer, List<String>> stalled = new HashMap<>();
+    final List<LocalDevice> localDevices = new ArrayList<>();
+
+    /** The devices of node 1 that were replaced, with whether each may have been a last copy. */
+    final Map<DeviceId, Boolean> replaced = new HashMap<>();
+
     Links links = Links.INTACT;
     Supplier<List<Schemas.Condition>> localConditions = List::of;
     Diagnostics diagnostics =
@@ -275,7 +280,7 @@ public class ApiFixture {
 
         @Override
         public List<LocalDevice> devices() {
-            return List.of();
+            return localDevices;
         }
 
         @Override
@@ -284,8 +289,9 @@ public class ApiFixture {
         }
 
         @Override
-        public DeviceId replace(DeviceId failed) {
-            throw new AssertionError("there is none");
+        public DeviceId replace(DeviceId failed, boolean mayBeLastCopy) {
+            replaced.put(failed, mayBeLastCopy);
+            return new DeviceId(new UUID(1, 3));
         }
 
         @Override

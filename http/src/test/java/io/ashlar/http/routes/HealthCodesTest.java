@@ -117,6 +117,33 @@ class HealthCodesTest extends ApiFixture {
     }
 
     @Test
+    void encodingAndDecodingReportThatTheyWaitForSpace() {
+        encode();
+        placeFragmentsOn(3);
+        assertThat(find(report(), HealthCode.ENCODING_BLOCKED)).isEmpty();
+
+        Problem low = device("'writable': true, 'hasHeadroom': false");
+        assertThat(find(report(), HealthCode.ENCODING_BLOCKED))
+                .singleElement()
+                .matches(condition -> condition.message().contains("free space in 3"));
+        change("PUT", "/v1/pools/default/settings", "{'code': 'none'}");
+        assertThat(find(report(), HealthCode.ENCODING_BLOCKED))
+                .singleElement()
+                .matches(condition -> condition.message().contains("decoding waits"));
+
+        low.resolve().run();
+        assertThat(find(report(), HealthCode.ENCODING_BLOCKED)).isEmpty();
+    }
+
+    @Test
+    void aFullIndexDiskIsNamedAsTheCause() {
+        device("'writable': false, 'indexDirectory': '/srv/index/d', 'indexFull': true");
+        Condition full = find(report(), HealthCode.DEVICE_FULL).getFirst();
+        assertThat(full.message()).contains("the disk of its index, /srv/index, is full");
+        assertThat(full.remedy()).contains("indexDirectories");
+    }
+
+    @Test
     void mutingADownNodeAlsoMutesItsMissingVote() {
         long now = System.currentTimeMillis();
         down.add(2);
@@ -254,6 +281,12 @@ class HealthCodesTest extends ApiFixture {
                                             Instant.ofEpochMilli(System.currentTimeMillis())
                                                     .minus(Duration.ofHours(3))));
             case DEVICE_FULL -> device("'writable': false, 'nearlyFull': true");
+            case BACKGROUND_WRITES_STOPPED -> device("'writable': true, 'hasHeadroom': false");
+            case INDEX_DISK_NEARLY_FULL ->
+                    new Problem(
+                            "node/2",
+                            device("'indexDirectory': '/srv/index/d', 'indexNearlyFull': true")
+                                    .resolve());
             case DEVICE_NEARLY_FULL -> device("'writable': true, 'nearlyFull': true");
             case SCRUB_OVERDUE -> {
                 noteDeepScrub(Duration.ofDays(11));

@@ -95,6 +95,11 @@ public record NodeConfiguration(
         return isPart ? path.resolveSibling("") : path;
     }
 
+    /** The directory on another disk that is configured for a device's index. */
+    public Optional<Path> indexDiskOf(Path device) {
+        return Optional.ofNullable(layout.indexDirectories().get(diskOf(device)));
+    }
+
     /** The configuration of the device in one of the {@link #deviceDirectories}. */
     public DeviceConfig device(Path path, Clock clock) {
         return DeviceConfig.of(path, cluster, node, clock)

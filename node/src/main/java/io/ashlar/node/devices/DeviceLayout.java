@@ -48,6 +48,9 @@ final class DeviceLayout {
         /** It holds this device. */
         record Open(DeviceId device) implements Action {}
 
+        /** It holds this device, and the disk of its index has another mount point. */
+        record OpenWithMovedIndex(DeviceId device, Path index) implements Action {}
+
         /** It holds, or is matched to, an unusable device. */
         record LeaveOut(DeviceId device, String reason) implements Action {}
 
@@ -166,7 +169,11 @@ final class DeviceLayout {
     }
 
     /** A read-only file system is how ext4 reacts to a failing disk; a wrong mode is a mistake. */
-    private static Action openIfWritable(DeviceId id, Path path) {
+    private Action openIfWritable(DeviceId id, Path path) {
+        Optional<Path> moved = IndexLink.movedTarget(path, configuration.indexDiskOf(path));
+        if (moved.isPresent() && Directories.problem(path).isEmpty()) {
+            return new Action.OpenWithMovedIndex(id, moved.get());
+        }
         Optional<Path> index = IndexLink.missingTarget(path);
         if (index.isPresent()) {
             return new Action.Absent(

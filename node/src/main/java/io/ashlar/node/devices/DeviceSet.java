@@ -161,13 +161,8 @@ public final class DeviceSet implements AutoCloseable {
         return switch (action) {
             case Action.Open(DeviceId id) -> open(slot, id);
             case Action.LeaveOut(DeviceId id, String reason) -> leaveOut(slot, id, reason);
-            case Action.Absent(DeviceId id, String reason) -> {
-                slot.id = id;
-                slot.failure = reason;
-                slot.isAbsent = true;
-                LOG.error("starting without device {}: {}", id, reason);
-                yield id;
-            }
+            case Action.OpenWithMovedIndex(DeviceId id, Path index) -> open(slot, id, index);
+            case Action.Absent(DeviceId id, String reason) -> startWithout(slot, id, reason);
             case Action.Format() -> open(slot, format(slot.path));
             case Action.FormatConfirmed(Path marker, Optional<DeviceId> replaced) -> {
                 replaced.ifPresent(id -> directory.noteFailure(id, "its disk was replaced"));
@@ -187,6 +182,41 @@ public final class DeviceSet implements AutoCloseable {
             }
             fail(slot, String.valueOf(e.getMessage()));
         }
+        return id;
+    }
+
+    /** The index may be an outdated copy, which is no failure of the device. */
+    private DeviceId open(Slot slot, DeviceId id, Path index) {
+        slot.id = id;
+        Path former = IndexLink.target(slot.path).orElseThrow();
+        try {
+            IndexLink.redirect(slot.path, index);
+            try {
+                slot.device = openDevice(slot.path);
+            } catch (DeviceException e) {
+                IndexLink.redirect(slot.path, former);
+                return startWithout(
+                        slot,
+                        id,
+                        "its index is missing in %s, and the one in %s is unusable (%s); mount its disk, then restart the node"
+                                .formatted(former, index, e.getMessage()));
+            }
+        } catch (IOException e) {
+            return startWithout(
+                    slot,
+                    id,
+                    "the link to its index cannot be changed (%s); check its disk, then restart the node"
+                            .formatted(Reason.of(e)));
+        }
+        LOG.info("the index of {} is now in {}", slot.path, index);
+        return id;
+    }
+
+    private static DeviceId startWithout(Slot slot, DeviceId id, String reason) {
+        slot.id = id;
+        slot.failure = reason;
+        slot.isAbsent = true;
+        LOG.error("starting without device {}: {}", id, reason);
         return id;
     }
 
@@ -210,13 +240,8 @@ public final class DeviceSet implements AutoCloseable {
                 config(path), pool -> compressedPools.contains(pool), directory::format);
     }
 
-    private Optional<Path> indexDirectory(Path path) {
-        return Optional.ofNullable(
-                configuration.layout().indexDirectories().get(configuration.diskOf(path)));
-    }
-
     private void placeIndex(Path path) {
-        Optional<Path> wanted = indexDirectory(path);
+        Optional<Path> wanted = configuration.indexDiskOf(path);
         if (wanted.isPresent() && directory.mayRollBack()) {
             LOG.warn(
                     "the index of {} moves at the first start after 'ashlar upgrade finalize'",
@@ -238,7 +263,9 @@ public final class DeviceSet implements AutoCloseable {
 
     private void checkIndexDirectory(Path path) {
         Optional<String> obstacle =
-                indexDirectory(path).flatMap(parent -> DeviceLayout.whyNotFormat(parent, mounts));
+                configuration
+                        .indexDiskOf(path)
+                        .flatMap(parent -> DeviceLayout.whyNotFormat(parent, mounts));
         if (obstacle.isPresent()) {
             throw new DeviceException("indexDirectories: " + obstacle.get());
         }
@@ -359,19 +386,22 @@ public final class DeviceSet implements AutoCloseable {
                                 slot.failure == null
                                         ? Optional.ofNullable(slot.device)
                                         : Optional.empty(),
-                                Optional.ofNullable(slot.failure)));
+                                Optional.ofNullable(slot.failure),
+                                configuration.indexDiskOf(slot.path)));
             }
         }
         return all;
     }
 
     /**
-     * Replaces a failed device with an empty one. The directory's contents are moved aside, never
-     * deleted; a new disk may have been mounted there.
+     * Replaces a failed device with an empty one. The directory's contents are moved aside; a new
+     * disk may have been mounted there. Payloads whose index is lost are deleted, since the rebuild
+     * needs their space.
      *
+     * @param mayBeLastCopy whether to keep those too
      * @throws DeviceException if there is no such device, it works, or the directory cannot be used
      */
-    public ChunkDevice replace(DeviceId id) {
+    public ChunkDevice replace(DeviceId id, boolean mayBeLastCopy) {
         Slot slot;
         ChunkDevice old;
         boolean isAbsent;
@@ -388,7 +418,7 @@ public final class DeviceSet implements AutoCloseable {
                 old.close();
             }
             checkIsNewDisk(slot.path, id, isAbsent);
-            ChunkDevice device = replace(slot.path, id);
+            ChunkDevice device = replace(slot.path, id, mayBeLastCopy);
             synchronized (this) {
                 slot.device = device;
                 slot.id = device.id();
@@ -494,15 +524,19 @@ public final class DeviceSet implements AutoCloseable {
         }
     }
 
-    private ChunkDevice replace(Path path, DeviceId id) {
+    private ChunkDevice replace(Path path, DeviceId id, boolean mayBeLastCopy) {
+        boolean isUseless = !mayBeLastCopy && IndexLink.missingTarget(path).isPresent();
         directory.noteFailure(id, "its disk was replaced");
-        RocksChunkDevice.setAside(path, id)
-                .ifPresent(aside ->
-                        LOG.warn(
-                                "what device {} held is in {}; remove it when it is not needed any"
-                                        + " more",
-                                id,
-                                aside));
+        Optional<Path> aside = RocksChunkDevice.setAside(path, id);
+        if (aside.isPresent() && isUseless) {
+            RocksChunkDevice.deletePayloads(aside.get());
+            LOG.info("deleted the payloads of device {}, whose index is lost", id);
+        } else if (aside.isPresent()) {
+            LOG.warn(
+                    "what device {} held is in {}; remove it when it is not needed any more",
+                    id,
+                    aside.get());
+        }
         return formatAndOpen(path);
     }
 

@@ -731,8 +731,8 @@ public final class NodeAssembly implements AutoCloseable {
         }
 
         @Override
-        public DeviceId replace(DeviceId failed) {
-            ChunkDevice device = deviceSet.replace(failed);
+        public DeviceId replace(DeviceId failed, boolean mayBeLastCopy) {
+            ChunkDevice device = deviceSet.replace(failed, mayBeLastCopy);
             add(device);
             deviceSet.formatPartsBeside(device.id()).forEach(this::add);
             return device.id();

@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.QueuePolicy;
+import io.ashlar.chunkstore.StoreOp;
+import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.control.core.LocalDevice;
@@ -31,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -176,15 +180,15 @@ class DeviceSetTest {
         DeviceId first = damageTheFirst();
         DeviceId fresh;
         try (DeviceSet devices = open()) {
-            ChunkDevice device = devices.replace(first);
+            ChunkDevice device = devices.replace(first, false);
             fresh = device.id();
             assertThat(fresh).isNotEqualTo(first);
             assertThat(device.groups()).isEmpty();
             assertThat(devices.working()).hasSize(2);
-            assertThatThrownBy(() -> devices.replace(fresh))
+            assertThatThrownBy(() -> devices.replace(fresh, false))
                     .isInstanceOf(DeviceException.class)
                     .hasMessageContaining("works");
-            assertThatThrownBy(() -> devices.replace(first))
+            assertThatThrownBy(() -> devices.replace(first, false))
                     .hasMessageContaining("has no device " + first);
         }
         assertThat(home.resolve("one/aside-" + first + "/db")).isDirectory();
@@ -210,7 +214,7 @@ class DeviceSetTest {
                 assertThat(devices.all().getLast().id()).isEqualTo(ids.getLast());
                 assertThat(devices.all().getLast().failure().orElseThrow())
                         .contains("mount its disk");
-                assertThatThrownBy(() -> devices.replace(ids.getLast()))
+                assertThatThrownBy(() -> devices.replace(ids.getLast(), false))
                         .isInstanceOf(DeviceException.class)
                         .hasMessageContaining("mount");
             }
@@ -240,11 +244,12 @@ class DeviceSetTest {
         try (DeviceSet devices = open()) {
             list(mounts().mounted(), "two");
             remount("unmounted", "two");
-            assertThatThrownBy(() -> devices.replace(absent)).hasMessageContaining("is back in");
+            assertThatThrownBy(() -> devices.replace(absent, false))
+                    .hasMessageContaining("is back in");
             assertThat(directory.failureOf(absent)).isEmpty();
 
             remount("two", "unmounted");
-            devices.replace(absent);
+            devices.replace(absent, false);
             assertThat(devices.working()).hasSize(2);
         }
     }
@@ -265,7 +270,8 @@ class DeviceSetTest {
         directory.noteFailure(lost, "fsync failed");
         Files.createFile(data.resolve("replaces-" + lost));
         try (DeviceSet devices = open()) {
-            assertThatThrownBy(() -> devices.replace(lost)).hasMessageContaining("not mounted");
+            assertThatThrownBy(() -> devices.replace(lost, false))
+                    .hasMessageContaining("not mounted");
         }
         assertThat(data.toFile().list()).containsExactly("replaces-" + lost);
 
@@ -366,7 +372,7 @@ class DeviceSetTest {
         swap();
         try (DeviceSet devices = open()) {
             assertThat(devices.working()).extracting(ChunkDevice::id).containsExactly(sound);
-            devices.replace(damaged);
+            devices.replace(damaged, false);
             assertThat(devices.working()).hasSize(2);
         }
         assertThat(directory.failureOf(sound)).isEmpty();
@@ -415,7 +421,7 @@ class DeviceSetTest {
         remount("one", "broken");
         try (DeviceSet devices = open()) {
             assertThat(home.resolve("one")).isEmptyDirectory();
-            devices.replace(damaged);
+            devices.replace(damaged, false);
         }
         assertThat(startAndStop()).hasSize(2).doesNotContain(damaged);
     }
@@ -428,7 +434,7 @@ class DeviceSetTest {
         configure("one");
         try (DeviceSet devices = open()) {
             swap();
-            assertThatThrownBy(() -> devices.replace(damaged))
+            assertThatThrownBy(() -> devices.replace(damaged, false))
                     .isInstanceOf(DeviceException.class)
                     .hasMessageContaining("holds device " + sound);
         }
@@ -497,7 +503,7 @@ class DeviceSetTest {
             assertThat(devices.working()).hasSize(1);
             assertThat(devices.all().getFirst().failure().orElseThrow())
                     .contains("index and journal are missing");
-            assertThatThrownBy(() -> devices.replace(first))
+            assertThatThrownBy(() -> devices.replace(first, false))
                     .hasMessageContaining("indexDirectories");
         }
         Files.move(unmounted, ssd);
@@ -508,7 +514,90 @@ class DeviceSetTest {
         Files.move(ssd, unmounted);
         Files.createDirectory(ssd);
         try (DeviceSet devices = open()) {
-            assertThat(devices.replace(first).indexDirectory().orElseThrow()).hasParentRaw(ssd);
+            assertThat(devices.replace(first, false).indexDirectory().orElseThrow())
+                    .hasParentRaw(ssd);
+        }
+    }
+
+    /** Without their index the payloads are of no use, and the rebuild needs their space. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void payloadsWhoseIndexIsLostAreKeptOnlyAsALastCopy(boolean mayBeLastCopy) throws IOException {
+        DeviceId first = startWithIndexIn("ssd");
+        Files.move(home.resolve("ssd"), home.resolve("lost"));
+        Files.createDirectory(home.resolve("ssd"));
+        try (DeviceSet devices = open()) {
+            devices.replace(first, mayBeLastCopy);
+            assertThat(devices.working()).hasSize(2);
+        }
+        assertThat(Files.exists(home.resolve("one/aside-" + first + "/blocks")))
+                .isEqualTo(mayBeLastCopy);
+    }
+
+    @Test
+    void theDiskOfAnIndexMayChangeItsMountPoint() throws IOException {
+        DeviceId first = startWithIndexIn("ssd");
+        Files.move(home.resolve("ssd"), home.resolve("elsewhere"));
+
+        assertThat(startWithIndexIn("elsewhere")).isEqualTo(first);
+
+        try (DeviceSet devices = open()) {
+            assertThat(devices.all().getFirst().indexDirectory().orElseThrow())
+                    .hasParentRaw(home.resolve("elsewhere"));
+        }
+    }
+
+    /** An old copy of the index would name pages that have been reused. */
+    @Test
+    void anOutdatedIndexAtAnotherMountPointIsNotUsed() throws IOException {
+        DeviceId first = startWithIndexIn("ssd");
+        Path ssd = home.resolve("ssd");
+        try (Stream<Path> files = Files.walk(ssd)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, home.resolve("copy").resolve(ssd.relativize(file)));
+            }
+        }
+        try (DeviceSet devices = open()) {
+            var written = new CompletableFuture<WriteResult>();
+            devices.working()
+                    .getFirst()
+                    .write(
+                            List.of(new StoreOp.Committed(new PgId(1, 0), 7)),
+                            Runnable::run,
+                            written::complete);
+            assertThat(written)
+                    .succeedsWithin(Duration.ofMinutes(1))
+                    .isEqualTo(WriteResult.DURABLE);
+        }
+        Files.move(ssd, home.resolve("unmounted"));
+
+        configureIndexIn("copy");
+        try (DeviceSet devices = open()) {
+            assertThat(devices.working()).hasSize(1);
+        }
+
+        Files.move(home.resolve("unmounted"), ssd);
+        assertThat(startWithIndexIn("ssd")).isEqualTo(first);
+    }
+
+    private void configureIndexIn(String disk) throws IOException {
+        Path one = home.resolve("one");
+        Path index = Files.createDirectories(home.resolve(disk));
+        configuration =
+                configuration(
+                        home,
+                        List.of(one, home.resolve("two")),
+                        1L << 40,
+                        new NodeLayout(false, "", Map.of(), Map.of(one, index)));
+        directory.noteFormat(FormatVersion.NEWEST.number());
+    }
+
+    /** Returns the device whose index is there. */
+    private DeviceId startWithIndexIn(String disk) throws IOException {
+        configureIndexIn(disk);
+        try (DeviceSet devices = open()) {
+            assertThat(devices.working()).hasSize(2);
+            return devices.all().getFirst().id();
         }
     }
 }

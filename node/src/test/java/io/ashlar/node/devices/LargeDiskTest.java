@@ -95,9 +95,9 @@ class LargeDiskTest {
         old.forEach(id -> directory.noteFailure(id, "I/O error"));
         try (DeviceSet devices = open()) {
             swapDisk("36t");
-            assertThatThrownBy(() -> devices.replace(old.getLast()))
+            assertThatThrownBy(() -> devices.replace(old.getLast(), false))
                     .hasMessageContaining("was a part of the disk in " + disk);
-            ChunkDevice first = devices.replace(old.getFirst());
+            ChunkDevice first = devices.replace(old.getFirst(), false);
             assertThat(devices.formatPartsBeside(first.id())).hasSize(2);
             assertThat(devices.all()).extracting(LocalDevice::id).doesNotContainAnyElementsOf(old);
         }
@@ -109,7 +109,8 @@ class LargeDiskTest {
         List<DeviceId> old = List.copyOf(startAndStop().keySet());
         directory.noteFailure(old.getFirst(), "corrupt");
         try (DeviceSet devices = open()) {
-            assertThat(devices.formatPartsBeside(devices.replace(old.getFirst()).id())).isEmpty();
+            assertThat(devices.formatPartsBeside(devices.replace(old.getFirst(), false).id()))
+                    .isEmpty();
         }
         assertThat(startAndStop()).hasSize(2).containsKey(old.getLast());
     }

@@ -74,6 +74,7 @@ final class OneNode implements AutoCloseable {
                                 devices.get(i).id(),
                                 configuration.dataDirectories().get(i),
                                 Optional.of(devices.get(i)),
+                                Optional.empty(),
                                 Optional.empty()))
                 .toList();
     }

@@ -168,7 +168,7 @@ record SimLocalNode(
     }
 
     @Override
-    public DeviceId replace(DeviceId failed) {
+    public DeviceId replace(DeviceId failed, boolean mayBeLastCopy) {
         throw notSimulated();
     }
 

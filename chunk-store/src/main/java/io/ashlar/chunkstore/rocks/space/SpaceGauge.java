@@ -2,12 +2,14 @@ package io.ashlar.chunkstore.rocks.space;
 
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.IndexLink;
+import io.ashlar.chunkstore.IndexSpace;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.common.Clock;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +81,7 @@ public final class SpaceGauge implements PayloadStore.SpaceCheck {
     /** Null if the index is on the payloads' disk. */
     private final @Nullable FileStore indexStore;
 
+    private final long indexStoreBytes;
     private final Clock clock;
     private final long ageNanosMax;
     private final long capacityMax;
@@ -103,6 +106,7 @@ public final class SpaceGauge implements PayloadStore.SpaceCheck {
                 IndexLink.exists(config.directory())
                         ? Files.getFileStore(IndexLink.directory(config.directory()))
                         : null;
+        this.indexStoreBytes = indexStore == null ? 0 : indexStore.getTotalSpace();
         this.clock = config.clock();
         this.ageNanosMax = config.tickNanos();
         this.capacityMax = Math.min(config.capacityBytes(), PayloadStore.BYTES_MAX);
@@ -263,6 +267,18 @@ public final class SpaceGauge implements PayloadStore.SpaceCheck {
                 reserved(),
                 isWritable(),
                 measured.fileSystem);
+    }
+
+    /** Empty if the index is on the payloads' disk. */
+    public synchronized Optional<IndexSpace> indexSpace() {
+        return indexStore == null
+                ? Optional.empty()
+                : Optional.of(
+                        new IndexSpace(
+                                indexStoreBytes,
+                                Math.max(0, diskFreeBytes()),
+                                !hasIndexSpace(reserve),
+                                !hasIndexSpace(reserve / WARNING_PART)));
     }
 
     private long reserved() {

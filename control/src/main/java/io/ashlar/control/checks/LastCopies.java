@@ -1,0 +1,67 @@
+package io.ashlar.control.checks;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.control.views.HealthRules;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.state.ControlState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a failed device may be the only way back to, judged by the replicas and fragments that work.
+ */
+public final class LastCopies {
+    private static final int GROUPS_NAMED = 5;
+
+    private LastCopies() {}
+
+    /** Says what would be lost with the device, as the rest of a sentence about it. */
+    public static Optional<String> on(ClusterSurvey survey, NodeId node, DeviceId device) {
+        ControlState state = survey.state();
+        var rules = new HealthRules(state, survey.answers(), survey.heard());
+        List<String> groups =
+                state.placementGroups().values().stream()
+                        .filter(group -> mayHold(group, node, device))
+                        .filter(group ->
+                                rules.liveMembers(group).stream()
+                                        .noneMatch(other ->
+                                                !other.equals(node)
+                                                        && hasItsDevice(state, group, other)))
+                        .map(group -> group.id().toString())
+                        .toList();
+        if (!groups.isEmpty()) {
+            int more = groups.size() - GROUPS_NAMED;
+            return Optional.of(
+                    "may have the last replica of placement groups %s%s, since no other works"
+                            .formatted(
+                                    String.join(
+                                            ", ",
+                                            groups.subList(
+                                                    0, Math.min(GROUPS_NAMED, groups.size()))),
+                                    more > 0 ? " and " + more + " more" : ""));
+        }
+        return state.pools().values().stream()
+                .filter(pool ->
+                        pool.coding().holders().containsKey(device)
+                                && rules.reachableFragments(pool).spare() < 0)
+                .findFirst()
+                .map(pool ->
+                        "has fragments of pool %s that cannot be rebuilt, since other devices are lost too"
+                                .formatted(pool.name()));
+    }
+
+    /** The device of a former member is not recorded, and a recovery can use its stale replica. */
+    private static boolean mayHold(PgConfig group, NodeId node, DeviceId device) {
+        Member member = group.members().get(node);
+        return member == null ? group.targets().contains(node) : member.device().equals(device);
+    }
+
+    private static boolean hasItsDevice(ControlState state, PgConfig group, NodeId id) {
+        NodeRecord node = state.nodes().get(id);
+        Member member = group.members().get(id);
+        return node != null && member != null && node.devices().contains(member.device());
+    }
+}
