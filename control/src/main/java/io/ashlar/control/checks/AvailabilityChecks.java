@@ -30,8 +30,20 @@ final class AvailabilityChecks {
         }
     }
 
-    /** A cluster of one or two nodes cannot have a spare voter, and is not warned. */
+    /**
+     * A cluster of one or two nodes cannot have a spare voter. It is warned only if a pool is meant
+     * to survive the loss of one of the two.
+     */
     private static void checkQuorum(ClusterSurvey survey, Consumer<Condition> raise) {
+        if (survey.nodes().size() == 2
+                && survey.state().pools().values().stream()
+                        .anyMatch(pool -> pool.replicas() > 1 && pool.inSyncMin() == 1)) {
+            raise.accept(
+                    HealthCode.QUORUM_AT_RISK.about(
+                            Subjects.CLUSTER,
+                            "two servers have no witness, so neither continues without the other",
+                            "stop neither, and add a witness with 'ashlar node join --witness'"));
+        }
         Quorum quorum = Quorum.of(survey);
         if (quorum.spare() > 0 || survey.nodes().size() < Votes.WANTED) {
             return;

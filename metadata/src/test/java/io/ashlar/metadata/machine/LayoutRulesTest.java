@@ -4,20 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.healing.Downtime;
 import io.ashlar.metadata.healing.Votes;
+import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.planning.Planner;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,6 +61,61 @@ class LayoutRulesTest {
 
     private String refused(Command command) {
         return cluster.rejected(Outcome.Reason.INVALID, command);
+    }
+
+    private void lockASnapshot() {
+        spanBothSites();
+        VolumeId db = new VolumeId(cluster.applied(cluster.volume("db", 0)));
+        cluster.applied(
+                new LockCommand.TakeLocked(
+                        SnapshotCommand.TakeSnapshots.at(new TreeMap<>(Map.of(db, 1L)), "s", 0),
+                        600));
+    }
+
+    private long vote(int node) {
+        return cluster.applied(new LockCommand.VoteRelease(new NodeId(node), Optional.empty(), 0));
+    }
+
+    @Test
+    void oneSiteAndTheWitnessReleaseLocks() {
+        lockASnapshot();
+
+        assertThat(List.of(vote(5), vote(1))).containsExactly(2L, 1L);
+        assertThat(cluster.state().locks().snapshots()).isNotEmpty();
+        assertThat(vote(3)).isZero();
+        assertThat(cluster.state().locks().snapshots()).isEmpty();
+    }
+
+    @Test
+    void witnessesOnlyBreakATieOfTheServers() {
+        lockASnapshot();
+        cluster.applied(Fixture.witness(6, ""));
+
+        assertThat(List.of(vote(5), vote(6), vote(1))).containsExactly(2L, 2L, 1L);
+    }
+
+    @Test
+    void aPoolWithLocksStopsSpanningOnlyASiteThatHasNoneOfItsReplicas() {
+        lockASnapshot();
+        assertThat(cluster.apply(inSite("east", 2))).isInstanceOf(Outcome.Rejected.class);
+        for (PgConfig group : cluster.state().placementGroups().values()) {
+            cluster.applied(
+                    new ClusterCommand.ReconfigureGroup(
+                            group.id(),
+                            group.epoch(),
+                            group.members().get(group.primary()).process(),
+                            new ClusterCommand.ReconfigureGroup.Change.Remove(
+                                    Fixture.nodes(2, 4))));
+        }
+
+        assertThat(cluster.apply(inSite("west", 2))).isInstanceOf(Outcome.Rejected.class);
+        assertThat(cluster.apply(inSite("east", 1))).isInstanceOf(Outcome.Rejected.class);
+        cluster.applied(inSite("east", 2));
+    }
+
+    private static Command inSite(String site, int replicas) {
+        return new ClusterCommand.SetLayout(
+                new ClusterCommand.SetReplicas(1, replicas, 1), PoolLayout.in(List.of(site)));
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.volumes.rules.LayerChecks;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -240,26 +241,31 @@ public final class LockRules {
     private static Result vote(Step step, LockCommand.VoteRelease command) {
         ControlState state = step.state();
         List<NodeId> servers = state.servers().stream().map(NodeRecord::id).toList();
-        if (!servers.contains(command.node())) {
+        Collection<NodeId> voters = step.isVersion4() ? state.nodes().keySet() : servers;
+        if (!voters.contains(command.node())) {
             return step.rejected(
                     Reason.INVALID,
                     command.node() + " is no server of this cluster; run this on one");
         }
         LockBook book = state.locks();
         List<ReleaseVote> votes = new ArrayList<>(book.votes());
-        votes.removeIf(
-                vote -> vote.node().equals(command.node()) || !servers.contains(vote.node()));
+        votes.removeIf(vote -> vote.node().equals(command.node()) || !voters.contains(vote.node()));
         votes.add(
                 new ReleaseVote(
                         command.node(),
                         command.volume(),
                         book.after(command.millis(), VOTE_MILLIS)));
+        List<NodeId> agreeing =
+                votes.stream()
+                        .filter(vote -> vote.volume().equals(command.volume()))
+                        .map(ReleaseVote::node)
+                        .toList();
+        // A witness breaks a tie, so that one of two servers or sites is enough.
+        boolean breaksTie = servers.size() % 2 == 0 && agreeing.stream().anyMatch(state::isWitness);
         long missing =
                 servers.size() / 2
-                        + 1
-                        - votes.stream()
-                                .filter(vote -> vote.volume().equals(command.volume()))
-                                .count();
+                        + (breaksTie ? 0 : 1)
+                        - agreeing.stream().filter(servers::contains).count();
         if (missing > 0) {
             return step.applied(state.withLocks(book.withVotes(votes)), missing);
         }

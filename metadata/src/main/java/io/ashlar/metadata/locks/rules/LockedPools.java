@@ -72,7 +72,7 @@ public final class LockedPools {
                 Pool former = before.pools().get(id);
                 Pool pool = after.pools().get(id);
                 if (former != null
-                        && (isWeaker(pool, former)
+                        && ((isWeaker(pool, former) && !givesUpLostSite(pool, former, before))
                                 || (changesNodes && losesDomains(former, before, after)))) {
                     return "pool "
                             + former.name()
@@ -96,6 +96,18 @@ public final class LockedPools {
                 && (pool == null
                         || failuresSurvived(pool) < failuresSurvived(than)
                         || (than.layout().spansSites() && !pool.layout().spansSites()));
+    }
+
+    /** Whether a pool that spanned sites keeps all its present replicas in the one that is left. */
+    private static boolean givesUpLostSite(@Nullable Pool pool, Pool former, ControlState before) {
+        return before.versions().active() >= 4
+                && pool != null
+                && former.layout().spansSites()
+                && pool.layout().sites().size() == 1
+                && 2 * pool.replicas() >= former.replicas()
+                && before.groupsOf(pool.id()).stream()
+                        .flatMap(group -> group.members().keySet().stream())
+                        .allMatch(node -> pool.layout().sites().contains(before.siteOf(node)));
     }
 
     private static int failuresSurvived(Pool pool) {
