@@ -150,6 +150,14 @@ public record PgRules(Set<Rule> off) {
         MOVE_MIRRORED,
         /** A move does not copy a block that was written while it was being read. */
         MOVE_SKIPS_WRITTEN,
+        /**
+         * A device counts as verified only when the groups have looked for their fragments on it.
+         */
+        INVENTORY_CHECKED,
+        /** Damage that cannot be repaired is recorded in the control state. */
+        DAMAGE_RECORDED,
+        /** A stripe whose blocks are lost holds up no rebuild, drain or change of the code. */
+        REMNANTS_CONFORM,
         /** Background work leaves each device's headroom to hosts. */
         HEADROOM,
         /** The target of a move is marked as incomplete until it has every block. */

@@ -56,6 +56,15 @@ public record GroupDamage(List<Range> ranges, boolean isPartial) {
                     end);
         }
 
+        /** Whether the other range adds nothing to this one. */
+        public boolean covers(Range other) {
+            return kind == other.kind
+                    && volume.equals(other.volume)
+                    && first <= other.first
+                    && other.end <= end
+                    && fragments >= other.fragments;
+        }
+
         /** A range that covers this one and another of the same kind and volume. */
         Range joined(Range other) {
             return new Range(

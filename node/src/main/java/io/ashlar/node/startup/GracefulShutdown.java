@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -46,6 +47,7 @@ final class GracefulShutdown {
     private static final Duration VOLUMES_MAX = Duration.ofSeconds(10);
     private static final Duration GROUPS_MAX = Duration.ofSeconds(5);
     private static final Duration CONTROL_MAX = Duration.ofSeconds(2);
+    private static final Duration SEAL_MAX = Duration.ofSeconds(5);
     private static final long POLL_MILLIS = 20;
 
     /** Time to learn that other nodes are shutting down too. */
@@ -73,8 +75,25 @@ final class GracefulShutdown {
         this.clockNanos = clockNanos;
     }
 
-    /** Returns when all roles are handed off, or the timeouts have passed. */
+    /**
+     * Returns when all roles are handed off and the devices are sealed, or the timeouts have
+     * passed.
+     */
     void run() {
+        handOff();
+        var sealed = new CountDownLatch(1);
+        groups.sealFragments(sealed::countDown);
+        try {
+            if (!sealed.await(SEAL_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn(
+                        "a device was not sealed in time; its fragments will be verified after the next start");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void handOff() {
         groups.leave(ShutdownStage.ANNOUNCED);
         if (hasNothingToHandOff()) {
             return;

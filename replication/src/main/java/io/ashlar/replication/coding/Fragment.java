@@ -8,6 +8,7 @@ import io.ashlar.common.Striping;
 import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.model.Limits;
 import java.nio.ByteBuffer;
+import java.util.UUID;
 
 /**
  * One immutable part of a stripe, on one device.
@@ -18,6 +19,20 @@ import java.nio.ByteBuffer;
 public record Fragment(DeviceId device, long number, int digest) {
     /** A fragment fits in one message, and is stored by one atomic write. */
     public static final int BLOCKS_MAX = Sizes.PAYLOAD_BYTES_MAX / Sizes.BLOCK_BYTES;
+
+    /** The most blocks of the stripe's description, which is stored from {@link #BLOCKS_MAX} on. */
+    public static final int DESCRIPTION_BLOCKS_MAX = 8;
+
+    private static final DeviceId NOWHERE = new DeviceId(new UUID(0, 0));
+
+    /** A fragment whose device is unknown. */
+    public static Fragment missing(int digest) {
+        return new Fragment(NOWHERE, 0, digest);
+    }
+
+    public boolean isMissing() {
+        return device.equals(NOWHERE);
+    }
 
     public static int digestOf(int[] checksums) {
         ByteBuffer bytes = ByteBuffer.allocate(checksums.length * Integer.BYTES);

@@ -2,6 +2,7 @@ package io.ashlar.replication.coding;
 
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
+import io.ashlar.metadata.cluster.FragmentInventory;
 import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.cluster.FragmentLayout.Target;
 import java.util.ArrayList;
@@ -17,28 +18,50 @@ import java.util.UUID;
 
 /**
  * Where one chunk's fragments belong. Devices are ranked for each chunk by weighted rendezvous
- * hashing, so that they fill evenly, all take part in a rebuild, and a change moves few fragments.
+ * hashing, so that they fill evenly, and a change moves few fragments. That decides the order of
+ * the failure domains. Within each, devices are ranked again by their slots, with the same draw in
+ * all domains. A stripe therefore lies on disks of one slot, and disks of different slots share
+ * none.
  */
 public final class FragmentPlacement {
     private final List<Target> ranked;
     private final Map<DeviceId, Target> byDevice = new HashMap<>();
 
-    public FragmentPlacement(FragmentLayout layout, ChunkId chunk) {
-        Map<DeviceId, Double> scores = new HashMap<>();
+    public FragmentPlacement(FragmentLayout layout, FragmentInventory inventory, ChunkId chunk) {
+        record Ranked(Target target, double domainScore, double score) {}
+        Map<String, Double> domainScores = new HashMap<>();
         long key = mix(mix(chunk.volume().value()) + chunk.index());
         for (Target target : layout.targets()) {
-            UUID id = target.device().value();
-            long hash = mix(mix(key + id.getMostSignificantBits()) + id.getLeastSignificantBits());
-            double uniform = ((hash >>> 11) + 1) * 0x1p-53;
-            scores.put(target.device(), -StrictMath.log(uniform) / target.weight());
+            domainScores.merge(target.domain(), ownScore(key, target), Math::min);
             byDevice.put(target.device(), target);
         }
         ranked =
                 layout.targets().stream()
+                        .map(target -> {
+                            FragmentInventory.Holder holder =
+                                    inventory.holders().get(target.device());
+                            return new Ranked(
+                                    target,
+                                    domainScores.getOrDefault(target.domain(), 0.0),
+                                    holder == null
+                                            ? ownScore(key, target)
+                                            : score(mix(mix(key) + holder.slot()), target));
+                        })
                         .sorted(
-                                Comparator.comparingDouble(
-                                        target -> scores.getOrDefault(target.device(), 0.0)))
+                                Comparator.comparingDouble(Ranked::domainScore)
+                                        .thenComparingDouble(Ranked::score))
+                        .map(Ranked::target)
                         .toList();
+    }
+
+    private static double ownScore(long key, Target target) {
+        UUID id = target.device().value();
+        return score(
+                mix(mix(key + id.getMostSignificantBits()) + id.getLeastSignificantBits()), target);
+    }
+
+    private static double score(long hash, Target target) {
+        return -StrictMath.log(((hash >>> 11) + 1) * 0x1p-53) / target.weight();
     }
 
     /** SplitMix64's finalizer, a bijection. */

@@ -6,8 +6,13 @@ import io.ashlar.common.ErasureCode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /**
  * Blocks of one chunk's frozen layers, packed into data fragments of equal length, with parity. A
@@ -42,6 +47,61 @@ public record Stripe(
         extents = List.copyOf(extents);
     }
 
+    /**
+     * A stripe without fragments, which marks blocks as lost.
+     *
+     * @param extents within 1,024 consecutive blocks of one layer
+     */
+    public static Stripe tombstone(List<Extent> extents) {
+        var code = new ErasureCode(2, 1);
+        return new Stripe(
+                code, Collections.nCopies(code.width(), Fragment.missing(0)), extents, new int[1]);
+    }
+
+    public boolean isTombstone() {
+        return fragments.stream().allMatch(Fragment::isMissing);
+    }
+
+    /** What is stored with a fragment: its stripe, without the other fragments' places. */
+    public Stripe describing(int index, Fragment stored) {
+        return new Stripe(
+                        code,
+                        fragments.stream().map(each -> Fragment.missing(each.digest())).toList(),
+                        extents,
+                        checksums)
+                .with(index, stored);
+    }
+
+    /** Whether the other has the same fragments, wherever they are stored. */
+    public boolean hasContentsOf(Stripe other) {
+        return code.equals(other.code) && Arrays.equals(checksums, other.checksums);
+    }
+
+    /** Takes another stripe's places for the fragments that are not where this one says. */
+    public Stripe completedBy(Stripe other, Predicate<Fragment> isAbsent) {
+        Stripe completed = this;
+        for (int i = 0; i < fragments.size() && hasContentsOf(other); i++) {
+            if (isAbsent.test(fragments.get(i)) && !other.fragments.get(i).isMissing()) {
+                completed = completed.with(i, other.fragments.get(i));
+            }
+        }
+        return completed;
+    }
+
+    /** The live blocks at some positions, by layer. */
+    public NavigableMap<Long, BitSet> blocksAt(IntPredicate isWanted) {
+        NavigableMap<Long, BitSet> blocks = new TreeMap<>();
+        for (Extent extent : extents) {
+            for (int i = 0; i < extent.count(); i++) {
+                if (isWanted.test(extent.position() + i)) {
+                    blocks.computeIfAbsent(extent.layer(), _ -> new BitSet())
+                            .set(extent.first() + i);
+                }
+            }
+        }
+        return blocks;
+    }
+
     public int fragmentBlocks() {
         return Math.ceilDiv(checksums.length, code.data());
     }
@@ -51,7 +111,7 @@ public record Stripe(
     }
 
     public int deadBlocks() {
-        return checksums.length - liveBlocks();
+        return isTombstone() ? 0 : checksums.length - liveBlocks();
     }
 
     /** Whether a quarter of it is dead, so that it should be rewritten. */
@@ -82,7 +142,7 @@ public record Stripe(
     /**
      * @param dead blocks by layer
      */
-    Stripe without(Map<Long, BitSet> dead) {
+    public Stripe without(Map<Long, BitSet> dead) {
         List<Extent> live = new ArrayList<>();
         for (Extent extent : extents) {
             BitSet gone = dead.getOrDefault(extent.layer(), new BitSet());

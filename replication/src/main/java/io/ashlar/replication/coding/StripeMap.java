@@ -66,7 +66,7 @@ public record StripeMap(List<Stripe> stripes) {
     public List<Piece> find(BlockRange range) {
         List<Piece> pieces = new ArrayList<>();
         for (Stripe stripe : stripes) {
-            int length = stripe.fragmentBlocks();
+            int length = stripe.isTombstone() ? Integer.MAX_VALUE / 2 : stripe.fragmentBlocks();
             for (Stripe.Extent extent : stripe.extents()) {
                 int end =
                         extent.layer() == range.chunk().layer()
@@ -106,12 +106,16 @@ public record StripeMap(List<Stripe> stripes) {
     }
 
     public List<Fragment> fragments() {
-        return stripes.stream().flatMap(stripe -> stripe.fragments().stream()).toList();
+        return stripes.stream()
+                .flatMap(stripe -> stripe.fragments().stream())
+                .filter(fragment -> !fragment.isMissing())
+                .toList();
     }
 
     public EncodedSpace space() {
         long block = Sizes.BLOCK_BYTES;
         return stripes.stream()
+                .filter(stripe -> !stripe.isTombstone())
                 .map(stripe ->
                         new EncodedSpace(
                                 block * stripe.liveBlocks(),

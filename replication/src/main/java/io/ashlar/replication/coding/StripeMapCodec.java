@@ -24,6 +24,9 @@ import java.util.Optional;
  * fragment  device(16) number(8) digest(4)
  * extent    layer(8) first(2) count(2) position(2)
  * </pre>
+ *
+ * From format version 4 on, a missing fragment has the nil UUID as its device, and each fragment is
+ * stored with a map of its own stripe.
  */
 public final class StripeMapCodec {
     /** "ASM1". */
@@ -60,6 +63,11 @@ public final class StripeMapCodec {
     public static int blocksMax(StripeMap map) {
         long extents = map.stripes().stream().mapToLong(stripe -> stripe.liveBlocks() / 2).sum();
         return encode(map).count() + (int) Math.ceilDiv(extents * EXTENT_BYTES, Sizes.BLOCK_BYTES);
+    }
+
+    /** A map is written by one entry, and lies within its chunk, also once its blocks have died. */
+    public static boolean fits(StripeMap map, int chunkBlocks) {
+        return blocksMax(map) <= Math.min(chunkBlocks, Fragment.BLOCKS_MAX);
     }
 
     private static void write(ByteBuf out, Stripe stripe) {

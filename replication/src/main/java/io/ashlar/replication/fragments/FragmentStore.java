@@ -16,12 +16,15 @@ import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplyBudget;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.split.SplitDevice;
+import io.ashlar.replication.wire.FragmentList;
 import io.ashlar.replication.wire.FragmentMessage;
 import io.ashlar.replication.wire.FragmentMessage.Reply;
 import io.ashlar.replication.wire.FragmentMessage.Status;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -36,42 +39,84 @@ public final class FragmentStore {
     private final PeerTransport transport;
     private final PgRules rules;
     private final Function<DeviceId, Optional<SplitDevice>> devices;
+    private final BiPredicate<Integer, DeviceId> acceptsPuts;
     private final ReplyBudget replies;
 
+    /**
+     * @param acceptsPuts whether a device takes fragments of a pool
+     */
     public FragmentStore(
             PeerTransport transport,
             PgRules rules,
-            Function<DeviceId, Optional<SplitDevice>> devices) {
+            Function<DeviceId, Optional<SplitDevice>> devices,
+            BiPredicate<Integer, DeviceId> acceptsPuts) {
+        this.acceptsPuts = acceptsPuts;
         this.transport = transport;
         this.rules = rules;
         this.devices = devices;
         replies = new ReplyBudget(transport, transport.budgetBytes() / 2);
     }
 
-    /**
-     * @param isReplacement see {@link FragmentMessage.Replace}
-     */
-    public void put(ProcessId from, FragmentMessage.Put put, boolean isReplacement) {
+    public void put(ProcessId from, FragmentMessage.Put put) {
+        store(from, new FragmentMessage.Store(Blocks.zeros(0), false, put));
+    }
+
+    public void store(ProcessId from, FragmentMessage.Store store) {
+        FragmentMessage.Put put = store.put();
         ChunkDevice device = working(put.device(), put.home());
         Blocks blocks = put.blocks();
+        Blocks description = store.description();
         if (device == null
-                || !(isReplacement || rules.hasHeadroom(device.space()))
+                || !acceptsPuts.test(put.home().pool(), put.device())
+                || !(store.isReplacement() || rules.hasHeadroom(device.space()))
                 || blocks.count() == 0
-                || blocks.firstMismatch() >= 0) {
+                || blocks.firstMismatch() >= 0
+                || description.count() > Fragment.DESCRIPTION_BLOCKS_MAX
+                || description.firstMismatch() >= 0) {
             reply(from, put.id(), Status.UNAVAILABLE, 0);
             return;
         }
         var range = new BlockRange(put.fragment(), 0, blocks.count());
+        List<StoreOp> ops =
+                new ArrayList<>(List.of(new StoreOp.Copy(put.home(), range, blocks.verified())));
+        if (description.count() > 0) {
+            ops.add(
+                    new StoreOp.Copy(
+                            put.home(),
+                            new BlockRange(
+                                    put.fragment(), Fragment.BLOCKS_MAX, description.count()),
+                            description.verified()));
+        }
         device.write(
-                List.of(new StoreOp.Copy(put.home(), range, blocks.verified())),
+                ops,
                 DIRECT,
                 result -> {
-                    if (result instanceof WriteResult.Durable) {
+                    // A seal that was written meanwhile might not cover this fragment.
+                    if (result instanceof WriteResult.Durable
+                            && acceptsPuts.test(put.home().pool(), put.device())) {
                         verify(from, put.id(), device, put.home(), range);
                     } else {
                         reply(from, put.id(), Status.UNAVAILABLE, 0);
                     }
                 });
+    }
+
+    public void find(ProcessId from, FragmentMessage.Find find) {
+        ChunkDevice device = working(find.device(), find.home());
+        if (device == null) {
+            reply(from, find.id(), Status.UNAVAILABLE, 0);
+        } else {
+            device.layers(
+                    find.home(),
+                    find.chunk().volume(),
+                    find.chunk().index(),
+                    DIRECT,
+                    found ->
+                            send(
+                                    from,
+                                    find.id(),
+                                    new ReadResult.Ok(FragmentList.of(found).encode())));
+        }
     }
 
     public void get(ProcessId from, FragmentMessage.Get get) {
@@ -111,18 +156,30 @@ public final class FragmentStore {
         }
     }
 
-    /** Absent blocks give another digest. */
+    /**
+     * Absent blocks give another digest. A corrupt description counts as damage of its fragment.
+     */
     private void verify(ProcessId from, long id, ChunkDevice device, PgId home, BlockRange range) {
+        var description =
+                new BlockRange(range.chunk(), Fragment.BLOCKS_MAX, Fragment.DESCRIPTION_BLOCKS_MAX);
         device.inspect(
                 home,
                 range,
                 DIRECT,
                 found ->
-                        reply(
-                                from,
-                                id,
-                                found.damaged().isEmpty() ? Status.DONE : Status.DAMAGED,
-                                Fragment.digestOf(found.checksums())));
+                        device.inspect(
+                                home,
+                                description,
+                                DIRECT,
+                                described ->
+                                        reply(
+                                                from,
+                                                id,
+                                                found.damaged().isEmpty()
+                                                                && described.damaged().isEmpty()
+                                                        ? Status.DONE
+                                                        : Status.DAMAGED,
+                                                Fragment.digestOf(found.checksums()))));
     }
 
     public void delete(FragmentMessage.Delete delete) {

@@ -2,12 +2,15 @@ package io.ashlar.replication.fragments;
 
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
+import io.ashlar.metadata.jobs.JobKind;
+import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.coding.Fragment;
@@ -30,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds one device's fragments that no stripe map names: those whose deletion was lost, and those
  * of an encoding that a failure interrupted. It offers all of them to their primaries, which
- * decide. It runs when the process starts, and then once in 24 cold times. Owned by one shard.
+ * decide. It runs when the process starts, when the node is back after its fragments were rebuilt,
+ * and once in 24 cold times. Owned by one shard.
  */
 public final class FragmentSweep {
     private static final int PAGE = 64;
@@ -38,7 +42,7 @@ public final class FragmentSweep {
 
     /**
      * Each fragment costs its primary a read, so a page takes this part of the cold time: 1 s of an
-     * hour.
+     * hour. There is no pause after a page with unused fragments.
      */
     private static final int PAGES_PER_COLD_TIME = 3600;
 
@@ -53,6 +57,7 @@ public final class FragmentSweep {
      */
     private record Pass(PgId home, boolean isOnlyForeign) {}
 
+    private final NodeId self;
     private final SplitDevice device;
     private final FragmentClient client;
     private final MetadataClient metadata;
@@ -63,12 +68,21 @@ public final class FragmentSweep {
     private boolean isDue = true;
     private boolean isStopped;
     private int retriesLeft;
+    private boolean hasFreed;
+
+    /** The newest job that has rebuilt this node, wholly or in part. */
+    private long rebuild;
 
     /** The cold time of each pool that had stripes in the last view. */
     private Map<Integer, Long> coldSeconds = Map.of();
 
     public FragmentSweep(
-            SplitDevice device, FragmentClient client, MetadataClient metadata, Shard shard) {
+            NodeId self,
+            SplitDevice device,
+            FragmentClient client,
+            MetadataClient metadata,
+            Shard shard) {
+        this.self = self;
         this.device = device;
         this.client = client;
         this.metadata = metadata;
@@ -83,9 +97,23 @@ public final class FragmentSweep {
                         .collect(Collectors.toMap(Pool::id, pool -> pool.coding().coldSeconds()));
         isDue |= !now.equals(coldSeconds) || view.recovery().isOpen();
         coldSeconds = now;
+        long ended = now.isEmpty() ? rebuild : lastRebuild(view);
+        isDue |= ended > rebuild;
+        rebuild = ended;
         if (isDue && !isRunning && view.isFounded() && !view.recovery().isOpen()) {
             begin();
         }
+    }
+
+    private long lastRebuild(ControlState view) {
+        return view.jobs().all().values().stream()
+                .filter(job ->
+                        !job.isOpen()
+                                && job.kind() instanceof JobKind.Rebuild(var process)
+                                && process.node().equals(self))
+                .mapToLong(JobRecord::id)
+                .max()
+                .orElse(0);
     }
 
     public void stop() {
@@ -155,7 +183,9 @@ public final class FragmentSweep {
         Predicate<ChunkId> isSkipped =
                 fragment -> {
                     VolumeRecord volume = view.volumes().get(fragment.volume());
-                    return pass.isOnlyForeign && volume != null && volume.pool() == pool.id();
+                    return fragment.equals(Seals.CHUNK)
+                            ? pool.coding().isActive()
+                            : pass.isOnlyForeign && volume != null && volume.pool() == pool.id();
                 };
         TreeMap<PgId, List<ChunkId>> byGroup =
                 page.stream()
@@ -173,7 +203,12 @@ public final class FragmentSweep {
                         ? new ChunkId(last.volume(), Long.MAX_VALUE, Long.MAX_VALUE)
                         : last;
         long pauseNanos = pass.isOnlyForeign ? 0 : coldNanos() / PAGES_PER_COLD_TIME;
-        offer(byGroup, () -> shard.schedule(pauseNanos, () -> list(pass, Optional.of(cursor))));
+        hasFreed = false;
+        offer(
+                byGroup,
+                () ->
+                        shard.schedule(
+                                hasFreed ? 0 : pauseNanos, () -> list(pass, Optional.of(cursor))));
     }
 
     /**
@@ -199,6 +234,7 @@ public final class FragmentSweep {
                         shard.schedule(RETRY_NANOS, () -> offer(byGroup, then));
                     } else {
                         isDue |= reply.status() != Status.DONE && coldSeconds.isEmpty();
+                        hasFreed |= reply.digest() > 0;
                         byGroup.remove(group.id());
                         offer(byGroup, then);
                     }

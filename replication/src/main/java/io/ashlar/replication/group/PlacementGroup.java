@@ -6,6 +6,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
 import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.jobs.JobBoard;
 import io.ashlar.metadata.jobs.JobKind;
@@ -53,6 +54,9 @@ import org.slf4j.LoggerFactory;
  * groups"). Confined to one shard.
  */
 public final class PlacementGroup {
+    /** For how many grace periods a restarted member leaves the group to one that kept running. */
+    private static final int RUNNING_MEMBER_GRACES = 15;
+
     private static final Logger LOG = LoggerFactory.getLogger(PlacementGroup.class);
 
     private final PgId id;
@@ -506,6 +510,7 @@ public final class PlacementGroup {
                 || replica.learnState() != null
                 || now - Math.max(environment.startedNanos(), configSinceNanos)
                         <= environment.settings().graceNanos()
+                                * (hasRunningMember(current) ? RUNNING_MEMBER_GRACES : 1)
                 || environment.suspendsFailureDetection()) {
             return;
         }
@@ -516,6 +521,22 @@ public final class PlacementGroup {
                 > context.view().settings().away().toNanos()) {
             propose(new Change.LeadAlone(), null);
         }
+    }
+
+    /** Such a member has every write, whereas this process's disk may be an older image. */
+    private boolean hasRunningMember(PgConfig current) {
+        return current.members().values().stream()
+                .anyMatch(member -> {
+                    NodeRecord node = context.view().nodes().get(member.node());
+                    return node != null
+                            && !member.node().equals(environment.self().node())
+                            && node.process().equals(member.process())
+                            && node.deviceBytes().containsKey(member.device())
+                            && !environment
+                                    .leases()
+                                    .isUnresponsive(
+                                            member.process(), environment.settings().graceNanos());
+                });
     }
 
     /**

@@ -2,6 +2,7 @@ package io.ashlar.replication.service;
 
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.MetadataClient;
@@ -10,6 +11,7 @@ import io.ashlar.replication.MessageFamily;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.fragments.FragmentStore;
 import io.ashlar.replication.fragments.FragmentSweep;
+import io.ashlar.replication.fragments.Seals;
 import io.ashlar.replication.group.shared.FragmentClient;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.local.LocalDevices;
@@ -19,13 +21,15 @@ import io.ashlar.replication.wire.FragmentMessage.Status;
 import io.netty.buffer.ByteBuf;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /** Routes the messages about fragments, and sweeps each device's. Thread-safe. */
 final class FragmentFamily implements MessageFamily {
     private final MetadataClient metadata;
     private final FragmentClient client;
     private final FragmentStore store;
+    private final Seals seals;
+    private final NodeId self;
     private final LocalDevices devices;
     private final LocalGroups groups;
     private final Shard shard;
@@ -37,7 +41,14 @@ final class FragmentFamily implements MessageFamily {
             GroupEnvironment environment, LocalDevices devices, LocalGroups groups, Shard shard) {
         metadata = environment.metadata();
         client = environment.coding().fragments();
-        store = new FragmentStore(environment.transport(), environment.rules(), devices::device);
+        self = environment.self().node();
+        seals = new Seals(environment.self(), metadata, devices::device, shard);
+        store =
+                new FragmentStore(
+                        environment.transport(),
+                        environment.rules(),
+                        devices::device,
+                        seals::acceptsPuts);
         this.devices = devices;
         this.groups = groups;
         this.shard = shard;
@@ -45,11 +56,13 @@ final class FragmentFamily implements MessageFamily {
 
     /** Call it on the shard. */
     void onView(ControlState view) {
+        seals.onView(view);
         for (ChunkDevice device : devices.working()) {
             sweeps.computeIfAbsent(
                             device.id(),
                             id ->
                                     new FragmentSweep(
+                                            self,
                                             devices.device(id).orElseThrow(),
                                             client,
                                             metadata,
@@ -58,7 +71,12 @@ final class FragmentFamily implements MessageFamily {
         }
     }
 
+    void seal(Runnable done) {
+        shard.execute(() -> seals.seal(done));
+    }
+
     void stop() {
+        seals.stop();
         shard.execute(() -> sweeps.values().forEach(FragmentSweep::stop));
     }
 
@@ -80,8 +98,9 @@ final class FragmentFamily implements MessageFamily {
     @Override
     public void receive(ProcessId from, PeerMessage message) {
         switch ((FragmentMessage) message) {
-            case FragmentMessage.Put put -> store.put(from, put, false);
-            case FragmentMessage.Replace(var put) -> store.put(from, put, true);
+            case FragmentMessage.Put put -> store.put(from, put);
+            case FragmentMessage.Store described -> store.store(from, described);
+            case FragmentMessage.Find find -> store.find(from, find);
             case FragmentMessage.Get get -> store.get(from, get);
             case FragmentMessage.Delete delete -> store.delete(delete);
             case FragmentMessage.Offer offer -> onOffer(from, offer);
@@ -90,15 +109,14 @@ final class FragmentFamily implements MessageFamily {
     }
 
     private void onOffer(ProcessId from, FragmentMessage.Offer offer) {
-        Consumer<Boolean> reply =
-                isDone ->
-                        store.reply(from, offer.id(), isDone ? Status.DONE : Status.UNAVAILABLE, 0);
-        Runnable refuse = () -> reply.accept(false);
+        IntConsumer reply = deleted -> store.reply(from, offer.id(), Status.DONE, deleted);
+        Runnable refuse = () -> store.reply(from, offer.id(), Status.UNAVAILABLE, 0);
         groups.withGroup(
                 offer.pg(),
                 group ->
                         group.coding()
-                                .ifPresentOrElse(coding -> coding.onOffer(offer, reply), refuse),
+                                .ifPresentOrElse(
+                                        coding -> coding.onOffer(offer, reply, refuse), refuse),
                 refuse);
     }
 

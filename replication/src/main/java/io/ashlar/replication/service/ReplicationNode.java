@@ -324,6 +324,16 @@ public final class ReplicationNode implements BlockGroups {
         livenessShard.execute(this::sendHeartbeat);
     }
 
+    /**
+     * Takes no more fragments, and seals the devices, so that the next process need not verify
+     * them.
+     *
+     * @param done runs on any thread, unless a device hangs
+     */
+    public void sealFragments(Runnable done) {
+        fragments.seal(done);
+    }
+
     /** Whether a process has announced its graceful shutdown. */
     public boolean isLeaving(ProcessId process) {
         return leases.isLeaving(process);

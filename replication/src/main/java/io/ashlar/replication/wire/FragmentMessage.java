@@ -17,7 +17,7 @@ import java.util.List;
 /** Messages between a group's primary and the nodes that hold its fragments (ADR 45). */
 public sealed interface FragmentMessage extends PeerMessage {
     int FIRST_TYPE = 0x0601;
-    int LAST_TYPE = 0x0606;
+    int LAST_TYPE = 0x0607;
 
     /** Maximum fragments in a list. */
     int FRAGMENTS_MAX = 1024;
@@ -60,10 +60,12 @@ public sealed interface FragmentMessage extends PeerMessage {
     }
 
     /**
-     * A put that may use the device's headroom, because the same change of the map frees at least
-     * as much there.
+     * A put that also stores the description of the fragment's stripe.
+     *
+     * @param isReplacement whether it may use the device's headroom, because the same change of the
+     *     map frees at least as much there
      */
-    record Replace(Put put) implements FragmentMessage {
+    record Store(Blocks description, boolean isReplacement, Put put) implements FragmentMessage {
         static final int TYPE = 0x0606;
 
         @Override
@@ -78,6 +80,8 @@ public sealed interface FragmentMessage extends PeerMessage {
 
         @Override
         public void encode(ByteBuf out) {
+            Codec.writeBlocks(out, description);
+            out.writeBoolean(isReplacement);
             put.encode(out);
         }
 
@@ -87,10 +91,38 @@ public sealed interface FragmentMessage extends PeerMessage {
         }
     }
 
+    /**
+     * Asks which fragments of a chunk a device has. The reply's blocks are a {@link FragmentList}.
+     */
+    record Find(long id, DeviceId device, PgId home, ChunkId chunk) implements FragmentMessage {
+        static final int TYPE = 0x0607;
+
+        @Override
+        public int type() {
+            return TYPE;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(4).wire();
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            writeHead(out, id, device, home);
+            Codec.writeChunk(out, chunk);
+        }
+    }
+
     /** Reads blocks of a fragment, or only verifies them and returns their digest. */
     record Get(long id, DeviceId device, PgId home, BlockRange range, boolean isOnlyDigest)
             implements FragmentMessage {
         static final int TYPE = 0x0602;
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(range.end() > Fragment.BLOCKS_MAX ? 4 : 3).wire();
+        }
 
         @Override
         public int type() {
@@ -143,6 +175,7 @@ public sealed interface FragmentMessage extends PeerMessage {
 
     /**
      * @param incarnation of the process that sent the request
+     * @param digest of the blocks; for an {@link Offer}, the number of fragments that are deleted
      */
     record Reply(long incarnation, long id, Status status, int digest, Blocks blocks)
             implements FragmentMessage {
@@ -173,7 +206,9 @@ public sealed interface FragmentMessage extends PeerMessage {
     static FragmentMessage decode(int type, ByteBuf in) {
         return switch (type) {
             case Put.TYPE -> readPut(in);
-            case Replace.TYPE -> new Replace(readPut(in));
+            case Store.TYPE -> new Store(Codec.readBlocks(in), Wire.readBoolean(in), readPut(in));
+            case Find.TYPE ->
+                    new Find(Wire.readLong(in), readDevice(in), readHome(in), Codec.readChunk(in));
             case Get.TYPE ->
                     new Get(
                             Wire.readLong(in),
@@ -229,7 +264,8 @@ public sealed interface FragmentMessage extends PeerMessage {
 
     private static BlockRange readRange(ByteBuf in) {
         BlockRange range = Codec.readRange(in);
-        if (range.end() > Fragment.BLOCKS_MAX) {
+        if (range.count() > Fragment.BLOCKS_MAX
+                || range.end() > Fragment.BLOCKS_MAX + Fragment.DESCRIPTION_BLOCKS_MAX) {
             throw new WireFormatException("blocks " + range + " of a fragment");
         }
         return range;

@@ -165,9 +165,10 @@ class MessageCodecTest {
                 new FragmentMessage.Delete(DEVICE, HOME, List.of(CHUNK, CHUNK.in(3))),
                 new FragmentMessage.Offer(1, DEVICE, PG, List.of(CHUNK)),
                 new FragmentMessage.Reply(7, 1, FragmentMessage.Status.DONE, -9, blocks()),
-                new FragmentMessage.Replace(
-                        new FragmentMessage.Put(1, DEVICE, HOME, CHUNK, blocks())),
-                new LeaseMessage.LowDevices(List.of(DEVICE)));
+                new FragmentMessage.Store(
+                        blocks(), true, new FragmentMessage.Put(1, DEVICE, HOME, CHUNK, blocks())),
+                new LeaseMessage.LowDevices(List.of(DEVICE)),
+                new FragmentMessage.Find(1, DEVICE, HOME, CHUNK));
     }
 
     private static PeerMessage response(PgReply reply) {

@@ -71,7 +71,8 @@ public final class SpaceInvariant {
     }
 
     public void onSent(PeerMessage message) {
-        if (message instanceof FragmentMessage.Replace(var put)) {
+        if (message instanceof FragmentMessage.Store(_, boolean isReplacement, var put)
+                && isReplacement) {
             replaced.add(new Stored(put.device(), put.fragment()));
         }
     }

@@ -68,6 +68,7 @@ public final class BlockRepair {
     private final GroupEnvironment environment;
     private final Replica replica;
     private final RangeLock gate;
+    private final Suspects suspects;
     private List<CommitWait> commitWaits = new ArrayList<>();
     private final Map<Long, FetchWait> fetches = new HashMap<>();
     private final List<BlockRange> requestedRepairs = new ArrayList<>();
@@ -84,11 +85,16 @@ public final class BlockRepair {
         this.environment = environment;
         this.replica = replica;
         this.gate = environment.rules().has(Rule.REPAIR_ENTRY) ? gate : new RangeLock();
+        this.suspects = new Suspects(group);
+    }
+
+    public Suspects suspects() {
+        return suspects;
     }
 
     /**
      * Reads local blocks once no write to them is in flight, fetching corrupt ones from another
-     * member. Passes null if no member has them intact.
+     * member. Passes null if no member has one of them intact.
      */
     public void readLocal(BlockRange range, Consumer<@Nullable Blocks> done) {
         replica.whenQuiet(
@@ -104,14 +110,50 @@ public final class BlockRepair {
                                         case ReadResult.Ok(Blocks blocks) -> done.accept(blocks);
                                         case ReadResult.Corrupt damage -> {
                                             group.recordCorruption(replica.device().id(), damage);
-                                            whenCommitted(
-                                                    range,
-                                                    () -> fetch(range, others(), true, done));
+                                            whenCommitted(range, () -> fetchIntact(range, done));
                                         }
                                         case ReadResult.Failed(String reason) ->
                                                 group.leave(reason);
                                     }
                                 }));
+    }
+
+    /** If no member has the whole range intact, each may still have a part. */
+    private void fetchIntact(BlockRange range, Consumer<@Nullable Blocks> done) {
+        fetch(
+                range,
+                others(),
+                true,
+                blocks -> {
+                    if (blocks == null && range.count() > 1) {
+                        readHalves(range, done);
+                        return;
+                    }
+                    if (blocks == null) {
+                        suspects.add(range.chunk());
+                    }
+                    done.accept(blocks);
+                });
+    }
+
+    private void readHalves(BlockRange range, Consumer<@Nullable Blocks> done) {
+        int half = range.count() / 2;
+        readLocal(
+                new BlockRange(range.chunk(), range.first(), half),
+                head -> {
+                    if (head == null) {
+                        done.accept(null);
+                    } else {
+                        readLocal(
+                                new BlockRange(
+                                        range.chunk(), range.first() + half, range.count() - half),
+                                tail ->
+                                        done.accept(
+                                                tail == null
+                                                        ? null
+                                                        : Blocks.joined(List.of(head, tail))));
+                    }
+                });
     }
 
     /** Replaces corrupt blocks with another member's. Passes false if no member has them intact. */

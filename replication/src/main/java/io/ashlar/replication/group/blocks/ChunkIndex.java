@@ -26,6 +26,12 @@ public record ChunkIndex(
         int stamp) {
     private static final int OVERHEAD_BYTES = 256;
 
+    /** The same chunk with another map, which is intact. */
+    public ChunkIndex with(StripeMap other) {
+        return new ChunkIndex(
+                id, replicated, other, other.addedTo(replicated), mapBlocks, false, stamp);
+    }
+
     /** Roughly its size in the heap. */
     int heapBytes() {
         return OVERHEAD_BYTES * (1 + replicated.above().size() + all.above().size())

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads blocks of one fragment. If its device is down, slow, damaged or late, it decodes them from
- * the same blocks of other fragments. Everything is verified against the stripe map. Owned by the
- * group's shard.
+ * the same blocks of other fragments, and row by row if too many are damaged. Everything is
+ * verified against the stripe map. Owned by the group's shard.
  */
 public final class FragmentRead {
     /** A host's partial write holds its range meanwhile, and so delays a fence. */
@@ -44,8 +44,9 @@ public final class FragmentRead {
     /**
      * @param blocks null if too few fragments could be read
      * @param damaged the fragments that working devices lack, or have corrupt
+     * @param isLost whether some of the blocks stay unreadable even if all nodes are up
      */
-    public record Result(@Nullable Blocks blocks, BitSet damaged) {}
+    public record Result(@Nullable Blocks blocks, BitSet damaged, boolean isLost) {}
 
     private final GroupContext group;
     private final GroupEnvironment environment;
@@ -61,6 +62,7 @@ public final class FragmentRead {
     private final TreeMap<Integer, Blocks> arrived = new TreeMap<>();
     private final BitSet damaged = new BitSet();
     private final BitSet outstanding = new BitSet();
+    private final BitSet silent = new BitSet();
 
     /** The outstanding requests that are not late. */
     private final BitSet expected = new BitSet();
@@ -223,7 +225,55 @@ public final class FragmentRead {
             hedgeLater();
         }
         if (outstanding.isEmpty()) {
-            finish(null);
+            giveUpRange();
+        }
+    }
+
+    /** Too few fragments have the whole range. */
+    private void giveUpRange() {
+        if (damaged.isEmpty()) {
+            finish(
+                    null,
+                    isGone(wanted)
+                            && IntStream.range(0, stripe.code().width())
+                                            .filter(this::isGone)
+                                            .count()
+                                    > stripe.code().parity());
+            return;
+        }
+        isOver = true;
+        cancelHedge();
+        new StripeRows(
+                        group,
+                        environment,
+                        chunk,
+                        stripe,
+                        first,
+                        count,
+                        timeoutNanos() / 2,
+                        this::onRows)
+                .read(silent);
+    }
+
+    private boolean isGone(int fragment) {
+        return services.fragments().nodeOf(stripe.fragments().get(fragment).device()) == null;
+    }
+
+    private void onRows(StripeRows.Result rows) {
+        damaged.or(rows.damaged());
+        BitSet needed = new BitSet();
+        int length = stripe.fragmentBlocks();
+        if (wanted < stripe.code().data()) {
+            needed.set(wanted * length, (wanted + 1) * length);
+        } else {
+            needed.set(0, stripe.code().data() * length);
+        }
+        if (rows.unreadable().intersects(needed)) {
+            finish(null, rows.lost().intersects(needed));
+        } else {
+            arrived.clear();
+            rows.data().forEach(blocks -> arrived.put(arrived.size(), blocks));
+            decode();
         }
     }
 
@@ -256,12 +306,14 @@ public final class FragmentRead {
                         && blocks.firstMismatch() < 0;
         if (isIntact && stripe.matches(index, first, blocks)) {
             if (index == wanted) {
-                finish(blocks.verified());
+                finish(blocks.verified(), false);
                 return;
             }
             arrived.put(index, blocks);
         } else if (isIntact || reply.status() == Status.DAMAGED) {
             damaged.set(index);
+        } else {
+            silent.set(index);
         }
         degrade();
     }
@@ -275,19 +327,19 @@ public final class FragmentRead {
                 blocks -> {
                     environment.counters().decodedBytes.add(blocks.data().length());
                     if (stripe.matches(wanted, first, blocks)) {
-                        finish(blocks.verified());
+                        finish(blocks.verified(), false);
                     } else {
                         damaged.set(0, stripe.code().width());
-                        finish(null);
+                        finish(null, true);
                     }
                 });
     }
 
-    private void finish(@Nullable Blocks blocks) {
+    private void finish(@Nullable Blocks blocks, boolean isLost) {
         isOver = true;
         cancelHedge();
         endTurn();
-        done.accept(new Result(blocks, damaged));
+        done.accept(new Result(blocks, damaged, isLost));
     }
 
     private void endTurn() {

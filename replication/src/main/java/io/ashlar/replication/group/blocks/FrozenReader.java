@@ -15,10 +15,8 @@ import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * reads"). Callbacks are not run after the term has ended. Owned by the group's shard.
  */
 public final class FrozenReader {
-    private static final int DAMAGED_MAX = 256;
 
     private final PrimaryTerm primary;
     private final GroupContext group;
@@ -35,9 +32,6 @@ public final class FrozenReader {
     private final Replica replica;
     private final BlockRepair repair;
     private final StripeMaps maps;
-
-    /** The chunks in which reads have found damaged fragments. */
-    private final NavigableSet<ChunkId> damaged = new TreeSet<>();
 
     public FrozenReader(
             PrimaryTerm primary,
@@ -52,13 +46,6 @@ public final class FrozenReader {
         this.replica = replica;
         this.repair = repair;
         this.maps = maps;
-    }
-
-    /**
-     * The stripe maps whose fragments should be verified. The caller removes those that it takes.
-     */
-    public NavigableSet<ChunkId> damaged() {
-        return damaged;
     }
 
     /**
@@ -158,11 +145,24 @@ public final class FrozenReader {
                     return;
                 }
             }
-            if (indexes.values().stream().anyMatch(ChunkIndex::isLost)) {
-                done.accept(null);
-            } else {
+            List<ChunkId> lost =
+                    indexes.values().stream()
+                            .filter(ChunkIndex::isLost)
+                            .map(ChunkIndex::id)
+                            .toList();
+            if (lost.isEmpty()) {
                 fetch();
+            } else if (lost.stream().anyMatch(this::awaitsCheck)) {
+                unavailable.run();
+            } else {
+                done.accept(null);
             }
+        }
+
+        /** Asks for a check. The first one may find that the blocks can be read after all. */
+        private boolean awaitsCheck(ChunkId id) {
+            repair.suspects().add(id);
+            return !repair.suspects().isKnown(id) && group.view().versions().active() >= 4;
         }
 
         private ChunkIndex indexOf(VolumeId volume) {
@@ -185,6 +185,11 @@ public final class FrozenReader {
                 ChunkIndex index = indexOf(run.chunk().volume());
                 for (StripeMap.Piece piece : index.map().find(run)) {
                     replicated.clear(piece.extent().first(), piece.extent().end());
+                    if (piece.stripe().isTombstone()) {
+                        repair.suspects().add(index.id());
+                        isLost = true;
+                        continue;
+                    }
                     outstanding++;
                     FragmentRead.forHost(
                             group,
@@ -210,17 +215,18 @@ public final class FrozenReader {
 
         private void onFragment(
                 ChunkIndex index, StripeMap.Piece piece, FragmentRead.Result result) {
-            if (!result.damaged().isEmpty()
-                    && maps.isCurrent(index)
-                    && damaged.size() < DAMAGED_MAX) {
-                damaged.add(index.id());
-                group.markActive();
+            if ((!result.damaged().isEmpty() || result.isLost()) && maps.isCurrent(index)) {
+                repair.suspects().add(index.id());
             }
             if (result.blocks() == null) {
-                // Without the lease, a later primary may have rewritten the stripe.
+                // Without the lease, a later primary may have rewritten the stripe. After a
+                // recovery,
+                // an earlier one may have.
                 boolean isFinal =
-                        result.damaged().cardinality() > piece.stripe().code().parity()
-                                && primary.hasLease();
+                        result.isLost()
+                                && primary.hasLease()
+                                && !(group.inventory().unchecked().contains(group.id())
+                                        && awaitsCheck(index.id()));
                 isLost |= isFinal;
                 isUnavailable |= !isFinal;
             }

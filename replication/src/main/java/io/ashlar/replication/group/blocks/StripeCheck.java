@@ -2,7 +2,9 @@ package io.ashlar.replication.group.blocks;
 
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
+import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -11,12 +13,15 @@ import java.util.function.Consumer;
  * @param bytes the most that one device has read
  * @param damaged the number of fragments that were missing or corrupt
  * @param repaired how many of those were replaced
- * @param unreadable a block of each stripe that has too few intact fragments
+ * @param unreadable the first block of each run of lost blocks
  */
 public record StripeCheck(long bytes, int damaged, int repaired, List<BlockRange> unreadable) {
 
     /** Verifies a chunk's fragments, and replaces the damaged ones. */
     public interface Checker {
         void check(ChunkId map, Consumer<StripeCheck> done);
+
+        /** Sets who learns of a chunk's blocks that were lost, and no longer are. */
+        void onCleared(BiConsumer<ChunkId, BitSet> listener);
     }
 }

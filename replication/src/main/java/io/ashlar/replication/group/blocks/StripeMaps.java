@@ -19,12 +19,15 @@ import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A primary's access to its chunks' layers and stripe maps (docs/protocol.md, "Encoded reads"). A
@@ -58,6 +61,9 @@ public final class StripeMaps {
     /** Least recently used first. */
     private final LinkedHashMap<ChunkId, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
 
+    /** What stands in for lost maps in reads, until they are replaced. */
+    private final Map<ChunkId, StripeMap> presumed = new HashMap<>();
+
     private int[] stamps = {};
     private long cacheBytes;
     private long mapEntries;
@@ -88,6 +94,7 @@ public final class StripeMaps {
 
     /** Must be called for every entry that the primary appends. */
     public void onAppend(ChunkId chunk) {
+        repair.suspects().onAppend(chunk);
         if (chunk.isStripeMap()) {
             mapEntries++;
         } else if (!group.coding().isActive() || chunk.layer() == newest(chunk.volume())) {
@@ -198,8 +205,21 @@ public final class StripeMaps {
                     if (!found.isLost()) {
                         remember(new Cached(found, newest));
                     }
-                    done.accept(found);
+                    StripeMap standIn = found.isLost() ? presumed.get(found.id()) : null;
+                    done.accept(standIn == null ? found : found.with(standIn));
                 });
+    }
+
+    /** The tombstones that reads use instead of a lost map; null if there are none. */
+    public @Nullable StripeMap presumed(ChunkId id) {
+        return presumed.get(id);
+    }
+
+    /**
+     * @param tombstones null once the chunk has a map again
+     */
+    public void presume(ChunkId id, @Nullable StripeMap tombstones) {
+        presumed.compute(id, (_, _) -> tombstones);
     }
 
     private void remember(Cached entry) {
@@ -267,8 +287,14 @@ public final class StripeMaps {
                 });
     }
 
-    /** Deletes fragments that no map of the chunk names, now or ever. */
+    /**
+     * Deletes fragments that no map of the chunk names, now or ever. While a recovery is open they
+     * stay, since it may be repeated from another replica.
+     */
     public void delete(ChunkId chunk, List<Fragment> fragments) {
+        if (group.view().recovery().isOpen()) {
+            return;
+        }
         fragments.forEach(fragment ->
                 environment
                         .coding()

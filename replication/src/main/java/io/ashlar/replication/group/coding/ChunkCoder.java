@@ -9,11 +9,13 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.coding.ReedSolomon;
 import io.ashlar.replication.coding.Stripe;
+import io.ashlar.replication.coding.StripeMap;
 import io.ashlar.replication.coding.StripeMapCodec;
 import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.ChunkIndex;
 import io.ashlar.replication.group.blocks.LayerGarbage;
 import io.ashlar.replication.group.blocks.RangeLock;
+import io.ashlar.replication.group.blocks.StripeRows;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -34,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One round of encoding a locked chunk (docs/protocol.md, "Encoding"). It collects the live blocks
- * of stripes that are sparse or have another code, and the cold replicated blocks. If they are
- * enough, it stores them as new stripes, commits the map, and trims the replicas. Otherwise it
- * writes the stripes' blocks back to their layers, and then drops the stripes. Owned by the group's
- * shard.
+ * of stripes that are sparse, partly unreadable or have another code, and the cold replicated
+ * blocks. If they are enough, it stores them as new stripes, commits the map, and trims the
+ * replicas. Otherwise it writes the stripes' blocks back to their layers, and then drops the
+ * stripes. Owned by the group's shard.
  */
 final class ChunkCoder {
     /** Fewer blocks stay replicated, or a quarter of a small chunk. */
@@ -68,6 +71,7 @@ final class ChunkCoder {
     private final Consumer<Outcome> done;
     private final NavigableMap<Long, BitSet> encoded;
     private final List<Stripe> rewritten = new ArrayList<>();
+    private final List<Stripe> remnants = new ArrayList<>();
     private final LiveBlocks ofStripes = new LiveBlocks();
     private LiveBlocks ofReplica = new LiveBlocks();
 
@@ -101,11 +105,17 @@ final class ChunkCoder {
     /**
      * @param coldBelow replicated blocks of older layers are encoded; they were frozen before the
      *     lookup
+     * @param undecodable fragments of the stripes that have unreadable blocks
      */
-    void start(long coldBelow) {
+    void start(long coldBelow, Set<Fragment> undecodable) {
         Deque<Stripe> due =
                 chunk.map().stripes().stream()
-                        .filter(stripe -> stripe.isSparse() || !stripe.code().equals(code))
+                        .filter(stripe -> !stripe.isTombstone())
+                        .filter(stripe ->
+                                stripe.isSparse()
+                                        || !stripe.code().equals(code)
+                                        || stripe.fragments().stream()
+                                                .anyMatch(undecodable::contains))
                         .collect(Collectors.toCollection(ArrayDeque::new));
         readStripes(
                 due, () -> readReplica(code == null ? new ArrayDeque<>() : coldRanges(coldBelow)));
@@ -128,19 +138,7 @@ final class ChunkCoder {
 
     private void readFragments(Stripe stripe, List<Blocks> data, Runnable then) {
         if (data.size() == stripe.code().data()) {
-            Blocks all = Blocks.joined(data);
-            for (Stripe.Extent extent : stripe.extents()) {
-                for (int taken = 0; taken < extent.count(); taken += Fragment.BLOCKS_MAX) {
-                    ofStripes.add(
-                            extent.layer(),
-                            extent.first() + taken,
-                            all.part(
-                                    extent.position() + taken,
-                                    Math.min(Fragment.BLOCKS_MAX, extent.count() - taken)));
-                }
-            }
-            movedBytes += all.data().length();
-            rewritten.add(stripe);
+            collect(stripe, stripe, data);
             then.run();
             return;
         }
@@ -150,14 +148,60 @@ final class ChunkCoder {
                 data.size(),
                 result -> {
                     Blocks blocks = result.blocks();
-                    if (blocks == null) {
-                        hasFailed = true;
-                        then.run();
-                    } else {
+                    if (blocks != null) {
                         data.add(blocks);
                         readFragments(stripe, data, then);
+                    } else if (result.isLost() || !result.damaged().isEmpty()) {
+                        term.readRows(
+                                chunk.id(),
+                                stripe,
+                                rows -> {
+                                    salvage(stripe, rows);
+                                    then.run();
+                                });
+                    } else {
+                        hasFailed = true;
+                        then.run();
                     }
                 });
+    }
+
+    /** The unreadable blocks stay in a remnant of the stripe, in case a device returns. */
+    private void salvage(Stripe stripe, StripeRows.Result rows) {
+        Stripe readable = stripe.without(stripe.blocksAt(rows.unreadable()::get));
+        Stripe remnant =
+                stripe.without(stripe.blocksAt(position -> !rows.unreadable().get(position)));
+        hasFailed |= !remnant.blocksAt(position -> !rows.lost().get(position)).isEmpty();
+        if (!readable.extents().isEmpty()) {
+            collect(stripe, readable, rows.data());
+            if (!remnant.extents().isEmpty()) {
+                remnants.add(remnant);
+            }
+        }
+        if (!term.suspects.isKnown(chunk.id())) {
+            term.suspects.add(chunk.id());
+        }
+    }
+
+    private void collect(Stripe stripe, Stripe readable, List<Blocks> data) {
+        Blocks all = Blocks.joined(data);
+        for (Stripe.Extent extent : readable.extents()) {
+            for (int taken = 0; taken < extent.count(); taken += Fragment.BLOCKS_MAX) {
+                ofStripes.add(
+                        extent.layer(),
+                        extent.first() + taken,
+                        all.part(
+                                extent.position() + taken,
+                                Math.min(Fragment.BLOCKS_MAX, extent.count() - taken)));
+            }
+        }
+        movedBytes += all.data().length();
+        rewritten.add(stripe);
+    }
+
+    /** The map without the stripes that were read, and with new ones. */
+    private StripeMap mapWith(List<Stripe> added) {
+        return chunk.map().replacing(rewritten, remnants).replacing(List.of(), added);
     }
 
     /** The replicated blocks of cold layers that some reader sees. */
@@ -257,7 +301,9 @@ final class ChunkCoder {
 
     private void noteFreedSpace() {
         for (Stripe stripe : rewritten) {
-            stripe.fragments()
+            stripe.fragments().stream()
+                    .filter(each ->
+                            remnants.stream().noneMatch(kept -> kept.fragments().contains(each)))
                     .forEach(each -> writes.willFree(each.device(), stripe.fragmentBlocks()));
         }
         term.primary
@@ -267,7 +313,6 @@ final class ChunkCoder {
                 .forEach(member -> writes.willFree(member.device(), ofReplica.count()));
     }
 
-    /** A map is written by one entry, and lies within its chunk. */
     private boolean fits(ErasureCode with, Collection<LiveBlocks.Packed> packed) {
         List<Fragment> any =
                 Collections.nCopies(with.width(), new Fragment(term.replica.device().id(), 0, 0));
@@ -275,14 +320,13 @@ final class ChunkCoder {
                 packed.stream()
                         .map(each -> new Stripe(with, any, each.extents(), each.checksums()))
                         .toList();
-        return StripeMapCodec.blocksMax(chunk.map().replacing(rewritten, added))
-                <= Math.min(chunkBlocks(), Fragment.BLOCKS_MAX);
+        return StripeMapCodec.fits(mapWith(added), chunkBlocks());
     }
 
     private void encode(ErasureCode with, Deque<LiveBlocks.Packed> left, List<Stripe> added) {
         LiveBlocks.Packed next = left.poll();
         if (next == null) {
-            writes.commit(chunk, chunk.map().replacing(rewritten, added), this::onEncoded);
+            commit(mapWith(added), this::onEncoded);
             return;
         }
         term.environment
@@ -297,17 +341,14 @@ final class ChunkCoder {
                             movedBytes +=
                                     (long) fragments.size() * fragments.getFirst().data().length();
                             writes.storeAll(
+                                    with,
+                                    next,
                                     fragments,
                                     stored -> {
                                         if (stored == null) {
                                             onNotStored();
                                         } else {
-                                            added.add(
-                                                    new Stripe(
-                                                            with,
-                                                            stored,
-                                                            next.extents(),
-                                                            next.checksums()));
+                                            added.add(stored);
                                             encode(with, left, added);
                                         }
                                     });
@@ -317,11 +358,22 @@ final class ChunkCoder {
     /** Without the replicated blocks, the new stripes may fit in the space of the former ones. */
     private void onNotStored() {
         writes.end(chunk.map());
-        if (rewritten.isEmpty() || ofReplica.count() == 0) {
+        if (!remnants.isEmpty()) {
+            decode(); // The salvaged blocks have no redundancy until then.
+        } else if (rewritten.isEmpty() || ofReplica.count() == 0) {
             done.accept(Outcome.FAILED);
         } else {
             ofReplica = new LiveBlocks();
             store();
+        }
+    }
+
+    private void commit(StripeMap map, Consumer<Boolean> then) {
+        if (term.mayChange(chunk.id()) && StripeMapCodec.fits(map, chunkBlocks())) {
+            writes.commit(chunk, map, then);
+        } else {
+            writes.end(chunk.map());
+            then.accept(false);
         }
     }
 
@@ -363,9 +415,8 @@ final class ChunkCoder {
                         term.primary.appendContents(
                                 range, Objects.requireNonNull(ranges.get(range)), null),
                 () ->
-                        writes.commit(
-                                chunk,
-                                chunk.map().replacing(rewritten, List.of()),
+                        commit(
+                                mapWith(List.of()),
                                 isCommitted ->
                                         done.accept(
                                                 isCommitted ? Outcome.CHANGED : Outcome.FAILED)));

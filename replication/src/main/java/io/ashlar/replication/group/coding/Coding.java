@@ -7,7 +7,6 @@ import io.ashlar.replication.coding.Stripe;
 import io.ashlar.replication.coding.StripeMap;
 import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.ChangedChunks;
-import io.ashlar.replication.group.blocks.FrozenReader;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.RangeLock;
 import io.ashlar.replication.group.blocks.StripeCheck;
@@ -17,16 +16,21 @@ import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.wire.FragmentMessage;
-import java.util.NavigableSet;
+import java.util.BitSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
-/** A primary's work on the stripes of its group (ADR 45). Owned by the group's shard. */
+/**
+ * A primary's work on the stripes of its group (ADR 45), and on its damage. Owned by the group's
+ * shard.
+ */
 public final class Coding implements MaintenanceTask, StripeCheck.Checker {
     private final CodingTerm term;
     private final Encoding encoding;
     private final StripeAudit audit;
-    private final NavigableSet<ChunkId> damaged;
-    private boolean isChecking;
+    private final DamageWatch damage;
+    private final InventoryCheck inventory;
 
     public Coding(
             PrimaryTerm primary,
@@ -36,12 +40,12 @@ public final class Coding implements MaintenanceTask, StripeCheck.Checker {
             RangeLock gate,
             BlockRepair repair,
             StripeMaps maps,
-            FrozenReader reader,
             ChangedChunks changes) {
-        term = new CodingTerm(primary, group, environment, replica, maps);
+        term = new CodingTerm(primary, group, environment, replica, maps, repair.suspects());
         encoding = new Encoding(term, gate, repair, changes);
-        audit = new StripeAudit(term, encoding);
-        damaged = reader.damaged();
+        damage = new DamageWatch(term, repair, encoding);
+        inventory = new InventoryCheck(term, damage);
+        audit = new StripeAudit(term, encoding, damage);
         maps.listen(this::onReplaced);
     }
 
@@ -59,6 +63,7 @@ public final class Coding implements MaintenanceTask, StripeCheck.Checker {
 
     @Override
     public void onView(ControlState former) {
+        damage.onView(former);
         if (!former.pools().equals(term.group.view().pools())) {
             onTick(term.environment.clock().nanos());
         }
@@ -66,29 +71,34 @@ public final class Coding implements MaintenanceTask, StripeCheck.Checker {
 
     @Override
     public void onTick(long nowNanos) {
+        damage.onTick(nowNanos);
+        inventory.onTick(nowNanos);
         audit.onTick(nowNanos);
         encoding.onTick(nowNanos, audit.hasCounted());
-        if (!isChecking && !damaged.isEmpty() && term.mayWork()) {
-            isChecking = true;
-            check(damaged.removeFirst(), _ -> isChecking = false);
-        }
     }
 
     @Override
     public boolean isIdle(long nowNanos) {
-        return damaged.isEmpty();
+        return damage.isIdle();
     }
 
     @Override
     public void check(ChunkId map, Consumer<StripeCheck> done) {
-        audit.repair(map, true, repair -> done.accept(repair.result()));
+        damage.check(map, done);
+    }
+
+    @Override
+    public void onCleared(BiConsumer<ChunkId, BitSet> listener) {
+        damage.onCleared(listener);
     }
 
     /**
-     * @param done receives whether all fragments were examined; not called after the term has ended
+     * Neither callback runs after the term has ended.
+     *
+     * @param done receives the number of deleted fragments, if all were examined
      */
-    public void onOffer(FragmentMessage.Offer offer, Consumer<Boolean> done) {
-        new UnusedFragments(term, offer, done).next();
+    public void onOffer(FragmentMessage.Offer offer, IntConsumer done, Runnable refuse) {
+        new UnusedFragments(term, offer, done, refuse).next();
     }
 
     @Override

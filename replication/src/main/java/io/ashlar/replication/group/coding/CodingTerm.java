@@ -1,19 +1,25 @@
 package io.ashlar.replication.group.coding;
 
 import io.ashlar.common.ChunkId;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.replication.coding.FragmentPlacement;
 import io.ashlar.replication.coding.Stripe;
 import io.ashlar.replication.group.blocks.FragmentRead;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.StripeMaps;
+import io.ashlar.replication.group.blocks.StripeRows;
+import io.ashlar.replication.group.blocks.Suspects;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.CodingServices;
 import io.ashlar.replication.group.shared.CopyBudget;
+import io.ashlar.replication.group.shared.FragmentClient;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -35,6 +41,7 @@ final class CodingTerm {
     final GroupEnvironment environment;
     final Replica replica;
     final StripeMaps maps;
+    final Suspects suspects;
 
     /** The numbers of the fragments that are being written, and that no map names yet. */
     final Set<Long> writing = new HashSet<>();
@@ -47,7 +54,9 @@ final class CodingTerm {
             GroupContext group,
             GroupEnvironment environment,
             Replica replica,
-            StripeMaps maps) {
+            StripeMaps maps,
+            Suspects suspects) {
+        this.suspects = suspects;
         this.primary = primary;
         this.group = group;
         this.environment = environment;
@@ -56,7 +65,7 @@ final class CodingTerm {
     }
 
     /**
-     * A recovered state may not list every reader, so nothing changes until the recovery is
+     * A recovered state may not list every reader, so only repairs run until the recovery is
      * finished.
      */
     boolean mayWork() {
@@ -149,7 +158,45 @@ final class CodingTerm {
      * since a move into the pool needs this group's report.
      */
     boolean mayChange(ChunkId id) {
-        return mayWork() && group.resident(id.volume()) != null;
+        return mayWork() && mayRepair(id);
+    }
+
+    /** Like {@link #mayChange}, for a change that drops no block from the map. */
+    boolean mayRepair(ChunkId id) {
+        return primary.isServing() && group.resident(id.volume()) != null;
+    }
+
+    /** Whether fragments describe themselves, and damage is recorded. */
+    boolean isVersion4() {
+        return group.view().versions().active() >= 4;
+    }
+
+    /** Whether a stripe has another code than its pool. */
+    boolean isOutdated(Stripe stripe) {
+        return !group.coding().code().equals(Optional.of(stripe.code()));
+    }
+
+    /** Reads a damaged stripe as far as it can be decoded. */
+    void readRows(ChunkId id, Stripe stripe, Consumer<StripeRows.Result> done) {
+        new StripeRows(
+                        group,
+                        environment,
+                        id,
+                        stripe,
+                        0,
+                        stripe.fragmentBlocks(),
+                        FragmentClient.BACKGROUND_NANOS,
+                        rows -> {
+                            if (primary.isServing()) {
+                                done.accept(rows);
+                            }
+                        })
+                .read(new BitSet());
+    }
+
+    /** Submits a report. The view shows whether it has arrived. */
+    void report(Command command) {
+        environment.metadata().submit(command, group.shard(), _ -> {});
     }
 
     void close() {

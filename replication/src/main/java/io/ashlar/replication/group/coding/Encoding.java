@@ -8,6 +8,7 @@ import io.ashlar.metadata.cluster.FragmentLayout.Target;
 import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.volumes.VolumeTable;
+import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.ChangedChunks;
 import io.ashlar.replication.group.blocks.RangeLock;
@@ -183,6 +184,7 @@ final class Encoding {
         code(
                 CodingServices.Work.ENCODE,
                 id,
+                Set.of(),
                 isSettled -> {
                     if (!isSettled) {
                         add(failed, id);
@@ -202,8 +204,14 @@ final class Encoding {
 
     /**
      * Runs rounds until a chunk's stripes have the pool's code, and its cold blocks are encoded.
+     *
+     * @param undecodable fragments of the stripes whose readable blocks must be salvaged
      */
-    void code(CodingServices.Work kind, ChunkId id, Consumer<Boolean> done) {
+    void code(
+            CodingServices.Work kind,
+            ChunkId id,
+            Set<Fragment> undecodable,
+            Consumer<Boolean> done) {
         ChunkCoder.Outcome[] outcome = {ChunkCoder.Outcome.SETTLED};
         term.withChunk(
                 kind,
@@ -215,7 +223,9 @@ final class Encoding {
                             id.index(),
                             chunk -> {
                                 VolumeRecord volume = term.group.resident(id.volume());
-                                if (volume == null || chunk.isLost()) {
+                                if (volume == null || chunk.isLost() || !term.mayWork()) {
+                                    outcome[0] =
+                                            volume == null ? outcome[0] : ChunkCoder.Outcome.FAILED;
                                     moved.accept(0);
                                     return;
                                 }
@@ -229,12 +239,12 @@ final class Encoding {
                                                     outcome[0] = result;
                                                     moved.accept(bytes);
                                                 })
-                                        .start(coldBelow);
+                                        .start(coldBelow, undecodable);
                             });
                 },
                 () -> {
                     if (outcome[0] == ChunkCoder.Outcome.CHANGED) {
-                        code(kind, id, done);
+                        code(kind, id, undecodable, done);
                     } else {
                         done.accept(outcome[0] == ChunkCoder.Outcome.SETTLED);
                     }

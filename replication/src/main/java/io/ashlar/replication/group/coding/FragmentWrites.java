@@ -3,12 +3,15 @@ package io.ashlar.replication.group.coding;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.ErasureCode;
 import io.ashlar.metadata.cluster.FragmentLayout.Target;
 import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.coding.FragmentPlacement;
+import io.ashlar.replication.coding.Stripe;
 import io.ashlar.replication.coding.StripeMap;
+import io.ashlar.replication.coding.StripeMapCodec;
 import io.ashlar.replication.group.blocks.ChunkIndex;
 import io.ashlar.replication.group.shared.FragmentClient;
 import io.ashlar.replication.wire.FragmentMessage;
@@ -22,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The new fragments of one change of a stripe map. Owned by the group's shard. */
@@ -33,6 +37,7 @@ final class FragmentWrites {
     final PoolCoding coding;
 
     final FragmentPlacement placement;
+    private final long round;
     private final List<Fragment> sent = new ArrayList<>();
 
     /** The blocks that the change frees on each device, less those that it has sent there. */
@@ -42,7 +47,8 @@ final class FragmentWrites {
         this.term = term;
         this.chunk = chunk;
         coding = term.group.coding();
-        placement = new FragmentPlacement(coding.layout(), chunk);
+        round = term.group.inventory().round();
+        placement = new FragmentPlacement(coding.layout(), term.group.inventory(), chunk);
     }
 
     /** Notes that the change frees blocks of a device, which its fragments may use. */
@@ -52,8 +58,7 @@ final class FragmentWrites {
 
     /** Whether the change frees as much on the device as it stores there, with these blocks. */
     private boolean takeFreed(DeviceId device, int blocks) {
-        return freedBlocks.merge(device, -blocks, Integer::sum) >= 0
-                && term.group.view().versions().active() >= 4;
+        return freedBlocks.merge(device, -blocks, Integer::sum) >= 0;
     }
 
     /**
@@ -64,6 +69,8 @@ final class FragmentWrites {
      * @param done receives null if no candidate has stored it
      */
     void store(
+            Stripe stripe,
+            int index,
             Blocks blocks,
             List<Target> candidates,
             Set<String> domains,
@@ -87,7 +94,7 @@ final class FragmentWrites {
                 new Fragment(
                         target.device(),
                         term.nextFragmentNumber(),
-                        Fragment.digestOf(blocks.checksums()));
+                        stripe.fragments().get(index).digest());
         domains.add(target.domain());
         sent.add(fragment);
         term.writing.add(fragment.number());
@@ -103,7 +110,14 @@ final class FragmentWrites {
                                     term.group.fragmentHome(),
                                     chunk.in(fragment.number()),
                                     blocks);
-                    return isReplacement ? new FragmentMessage.Replace(put) : put;
+                    return term.isVersion4()
+                            ? new FragmentMessage.Store(
+                                    StripeMapCodec.encode(
+                                            new StripeMap(
+                                                    List.of(stripe.describing(index, fragment)))),
+                                    isReplacement,
+                                    put)
+                            : put;
                 },
                 FragmentClient.BACKGROUND_NANOS,
                 term.group.shard(),
@@ -116,6 +130,8 @@ final class FragmentWrites {
                     } else {
                         domains.remove(target.domain());
                         store(
+                                stripe,
+                                index,
                                 blocks,
                                 candidates.stream().filter(each -> !each.equals(target)).toList(),
                                 domains,
@@ -128,7 +144,19 @@ final class FragmentWrites {
     }
 
     /** Stores all fragments of a new stripe at once. Passes null unless all are stored. */
-    void storeAll(List<Blocks> fragments, Consumer<@Nullable List<Fragment>> done) {
+    void storeAll(
+            ErasureCode code,
+            LiveBlocks.Packed packed,
+            List<Blocks> fragments,
+            Consumer<@Nullable Stripe> done) {
+        Function<List<Fragment>, Stripe> with =
+                placed -> new Stripe(code, placed, packed.extents(), packed.checksums());
+        Stripe unplaced =
+                with.apply(
+                        fragments.stream()
+                                .map(blocks ->
+                                        Fragment.missing(Fragment.digestOf(blocks.checksums())))
+                                .toList());
         List<Target> candidates = placement.candidates();
         Set<String> domains = new HashSet<>();
         TreeMap<Integer, Fragment> stored = new TreeMap<>();
@@ -136,6 +164,8 @@ final class FragmentWrites {
         for (int i = 0; i < fragments.size(); i++) {
             int index = i;
             store(
+                    unplaced,
+                    index,
                     fragments.get(i),
                     candidates,
                     domains,
@@ -146,7 +176,7 @@ final class FragmentWrites {
                         if (--left[0] == 0) {
                             done.accept(
                                     stored.size() == fragments.size()
-                                            ? List.copyOf(stored.values())
+                                            ? with.apply(List.copyOf(stored.values()))
                                             : null);
                         }
                     });
@@ -154,15 +184,16 @@ final class FragmentWrites {
     }
 
     /**
-     * Commits the map, unless the coding has had a revision since this change began: the group may
-     * have reported that one already.
+     * Commits the map, unless the coding has had a revision, or the inventory a round, since this
+     * change began: the group may have reported that one already.
      *
      * @param done receives whether it was committed
      */
     void commit(ChunkIndex former, StripeMap map, Consumer<Boolean> done) {
         BooleanSupplier isWanted =
                 () ->
-                        term.mayChange(chunk)
+                        term.mayRepair(chunk)
+                                && term.group.inventory().round() == round
                                 && (term.group.coding().revision() == coding.revision()
                                         || !term.environment.rules().has(Rule.FRAGMENTS_IN_LAYOUT));
         term.maps.replace(

@@ -10,9 +10,8 @@ import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.coding.StripeMap;
 import io.ashlar.replication.group.blocks.ChunkIndex;
 import io.ashlar.replication.group.shared.CodingServices;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +40,12 @@ final class StripeAudit {
 
         @Nullable ChunkId counted;
         boolean isComplete = true;
+        boolean hasRemnants;
     }
 
     private final CodingTerm term;
     private final Encoding encoding;
+    private final DamageWatch damage;
     private @Nullable Pass pass;
     private boolean isBusy;
 
@@ -55,10 +56,12 @@ final class StripeAudit {
     private long conforming;
 
     private long walked;
+    private boolean hasRemnants;
     private long retryNanos;
     private long pauseNanos;
 
-    StripeAudit(CodingTerm term, Encoding encoding) {
+    StripeAudit(CodingTerm term, Encoding encoding, DamageWatch damage) {
+        this.damage = damage;
         this.term = term;
         this.encoding = encoding;
         retryNanos = term.environment.clock().nanos();
@@ -95,15 +98,12 @@ final class StripeAudit {
         boolean isAwaited = coding.left().contains(term.group.id());
         boolean isRetryDue = nowNanos - retryNanos >= 0;
         if (isAwaited && conforming == coding.revision()) {
-            if (isRetryDue) {
+            if (isRetryDue && damage.isRecorded()) {
                 retryNanos = nowNanos + RETRY_NANOS_MIN;
-                term.environment
-                        .metadata()
-                        .submit(
-                                new ClusterCommand.ReportStripes(
-                                        term.group.id(), term.primary.primaryEpoch(), conforming),
-                                term.group.shard(),
-                                _ -> {});
+                var report =
+                        new ClusterCommand.ReportStripes(
+                                term.group.id(), term.primary.primaryEpoch(), conforming);
+                term.report(hasRemnants ? new ClusterCommand.ReportRemnants(report) : report);
             }
         } else if (!isBusy
                 && (pass != null
@@ -167,7 +167,7 @@ final class StripeAudit {
                                         term.group.shard(), beganNanos, this::next);
                             };
                     if (isAwaited()) {
-                        adapt(chunk, then);
+                        adapt(running, chunk, then);
                     } else {
                         then.accept(false);
                     }
@@ -175,64 +175,83 @@ final class StripeAudit {
     }
 
     /** A map that is being swept conforms once it is gone. */
-    private void adapt(ChunkIndex chunk, Consumer<Boolean> done) {
+    private void adapt(Pass running, ChunkIndex chunk, Consumer<Boolean> done) {
         ChunkId id = chunk.id();
-        if (chunk.isLost() || !term.mayChange(id)) {
+        if (!term.mayRepair(id)) {
             done.accept(chunk.mapBlocks() == 0);
-            return;
-        }
-        PoolCoding coding = term.group.coding();
-        if (chunk.map().stripes().stream()
-                .allMatch(stripe -> coding.code().equals(Optional.of(stripe.code())))) {
-            if (new StripeRepair(term, chunk, balanceJob().isPresent()).isDue()) {
-                repair(id, false, repair -> done.accept(repair.isComplete()));
-            } else {
-                done.accept(true);
-            }
-        } else if (coding.code().isEmpty() && !term.primary.hasHeadroom()) {
-            repair(id, false, _ -> done.accept(false));
+        } else if (chunk.isLost()) {
+            examine(running, id, done);
+        } else if (!isOutdated(chunk)
+                || !term.mayWork()
+                || (term.group.coding().code().isEmpty() && !term.primary.hasHeadroom())) {
+            place(running, chunk, done);
         } else {
             encoding.code(
                     CodingServices.Work.REPAIR,
                     id,
+                    Set.of(),
                     isSettled ->
-                            repair(
-                                    id,
-                                    false,
-                                    repair -> done.accept(isSettled && repair.isComplete())));
+                            term.maps.lookUp(
+                                    id.volume(),
+                                    id.index(),
+                                    recoded -> {
+                                        if (recoded.isLost()
+                                                || (isSettled && isOutdated(recoded))) {
+                                            examine(running, id, done);
+                                        } else {
+                                            place(running, recoded, done);
+                                        }
+                                    }));
         }
     }
 
-    /**
-     * @param verifies whether the fragments are read first, so that damaged ones are replaced too
-     */
-    void repair(ChunkId id, boolean verifies, Consumer<StripeRepair> done) {
-        List<StripeRepair> made = new ArrayList<>(1);
+    private boolean isOutdated(ChunkIndex chunk) {
+        return chunk.map().stripes().stream().anyMatch(term::isOutdated);
+    }
+
+    /** Moves the fragments that are outside the layout, or elsewhere than balance wants. */
+    private void place(Pass running, ChunkIndex found, Consumer<Boolean> done) {
+        ChunkId id = found.id();
+        if (!new StripeRepair(term, found, balanceJob().isPresent()).isDue()) {
+            done.accept(!isOutdated(found));
+            return;
+        }
+        Runnable[] then = {() -> examine(running, id, done)};
         term.withChunk(
                 CodingServices.Work.REPAIR,
                 id,
-                moved ->
+                unlock ->
                         term.maps.lookUp(
                                 id.volume(),
                                 id.index(),
                                 chunk -> {
                                     var repair =
-                                            new StripeRepair(
-                                                    term,
-                                                    chunk,
-                                                    !verifies && balanceJob().isPresent());
-                                    made.add(repair);
-                                    Runnable replace =
-                                            () ->
-                                                    repair.repair(() ->
-                                                            moved.accept(repair.movedBytes()));
-                                    if (verifies) {
-                                        repair.verify(replace);
-                                    } else {
-                                        replace.run();
-                                    }
+                                            new StripeRepair(term, chunk, balanceJob().isPresent());
+                                    repair.repair(() -> {
+                                        if (!chunk.isLost() && !repair.hasMetDamage()) {
+                                            then[0] =
+                                                    () ->
+                                                            done.accept(
+                                                                    repair.isComplete()
+                                                                            && repair.hasCode());
+                                        }
+                                        unlock.accept(repair.movedBytes());
+                                    });
                                 }),
-                () -> done.accept(made.getFirst()));
+                () -> then[0].run());
+    }
+
+    /** Remnants conform once their loss can be recorded. */
+    private void examine(Pass running, ChunkId id, Consumer<Boolean> done) {
+        damage.examine(
+                id,
+                result -> {
+                    running.hasRemnants |= result.hasRemnants();
+                    boolean mayRemain =
+                            term.isVersion4()
+                                    && term.environment.rules().has(Rule.REMNANTS_CONFORM);
+                    done.accept(result.conforms() && (mayRemain || !result.hasRemnants()));
+                });
     }
 
     private void end(Pass running) {
@@ -251,6 +270,7 @@ final class StripeAudit {
                             RETRY_NANOS_MIN,
                             walked == running.revision ? Math.min(2 * pauseNanos, pauseMax) : 0);
             walked = running.revision;
+            hasRemnants = running.hasRemnants;
             boolean conforms =
                     running.isComplete || !term.environment.rules().has(Rule.LAYOUT_COMPLETE);
             conforming = conforms ? running.revision : conforming;

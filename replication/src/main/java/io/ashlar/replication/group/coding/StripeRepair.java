@@ -5,20 +5,24 @@ import io.ashlar.common.BlockRange;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.Sizes;
 import io.ashlar.metadata.cluster.FragmentLayout.Target;
+import io.ashlar.metadata.cluster.GroupDamage.Kind;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.coding.Stripe;
 import io.ashlar.replication.coding.StripeMap;
 import io.ashlar.replication.group.blocks.ChunkIndex;
 import io.ashlar.replication.group.blocks.StripeCheck;
+import io.ashlar.replication.group.blocks.StripeRows;
 import io.ashlar.replication.group.shared.FragmentClient;
 import io.ashlar.replication.wire.FragmentMessage;
 import io.ashlar.replication.wire.FragmentMessage.Status;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -38,8 +42,26 @@ final class StripeRepair {
     private final boolean balances;
     private final List<Stripe> stripes;
     private final Set<Fragment> damaged = new HashSet<>();
-    private final List<Stripe> lost = new ArrayList<>();
-    private boolean isComplete = true;
+
+    /** The fragments whose devices a node lists, and which did not answer. */
+    private final Set<Fragment> silent = new HashSet<>();
+
+    /**
+     * The fragments of the stripes that have unreadable blocks, and of those with readable ones
+     * too.
+     */
+    private final Set<Fragment> undecodable = new HashSet<>();
+
+    private final Set<Fragment> salvageable = new HashSet<>();
+
+    /** The stripes of which every live block is lost, by index. */
+    private final BitSet remnants = new BitSet();
+
+    /** The fragments that could not be read for their replacement, and never can. */
+    private final Set<Fragment> lost = new HashSet<>();
+
+    private boolean isCommitted = true;
+
     private int found;
     private long movedBytes;
     private long verifiedBytes;
@@ -68,9 +90,51 @@ final class StripeRepair {
                                                                 .isPresent())));
     }
 
-    /** Whether all fragments lie within the layout now. */
+    /** Whether all fragments lie within the layout now, except the lost ones of remnants. */
     boolean isComplete() {
-        return isComplete;
+        return isCommitted
+                && IntStream.range(0, stripes.size())
+                        .allMatch(index -> {
+                            Stripe stripe = stripes.get(index);
+                            return writes.placement.misplaced(stripe).stream()
+                                    .map(stripe.fragments()::get)
+                                    .allMatch(fragment ->
+                                            remnants.get(index)
+                                                    && (isGone(fragment)
+                                                            || lost.contains(fragment)));
+                        });
+    }
+
+    /** Whether all stripes but the remnants have the pool's code. */
+    boolean hasCode() {
+        return IntStream.range(0, stripes.size())
+                .allMatch(index -> remnants.get(index) || !term.isOutdated(stripes.get(index)));
+    }
+
+    /** Whether it has met anything that {@link #verify} and {@link #assess} should look into. */
+    boolean hasMetDamage() {
+        return !damaged.isEmpty()
+                || !lost.isEmpty()
+                || stripes.stream()
+                        .anyMatch(stripe -> count(stripe, this::isGone) > stripe.code().parity());
+    }
+
+    /** Whether every fragment's state is known, and the stored map is the one that was assessed. */
+    boolean isConclusive() {
+        return isCommitted
+                && stripes.stream().allMatch(stripe -> count(stripe, silent::contains) == 0);
+    }
+
+    boolean hasRemnants() {
+        return !remnants.isEmpty();
+    }
+
+    Set<Fragment> undecodable() {
+        return undecodable;
+    }
+
+    Set<Fragment> salvageable() {
+        return salvageable;
     }
 
     long movedBytes() {
@@ -79,13 +143,16 @@ final class StripeRepair {
 
     /** What {@link #verify} has found, and {@link #repair} has made of it. */
     StripeCheck result() {
-        List<BlockRange> unreadable =
-                lost.stream()
-                        .map(stripe -> stripe.extents().getFirst())
-                        .map(extent ->
-                                new BlockRange(chunk.id().in(extent.layer()), extent.first(), 1))
-                        .toList();
-        return new StripeCheck(verifiedBytes, found, found - damaged.size(), unreadable);
+        return new StripeCheck(
+                verifiedBytes, found, isCommitted ? found - damaged.size() : 0, List.of());
+    }
+
+    private boolean isGone(Fragment fragment) {
+        return term.environment.coding().fragments().nodeOf(fragment.device()) == null;
+    }
+
+    private static int count(Stripe stripe, Predicate<Fragment> test) {
+        return (int) stripe.fragments().stream().filter(test).count();
     }
 
     /** Has the devices that are up read all fragments, and compares their digests. */
@@ -104,6 +171,9 @@ final class StripeRepair {
                 stripe.fragments().stream()
                         .filter(fragment -> client.isUp(fragment.device()))
                         .toList();
+        stripe.fragments().stream()
+                .filter(fragment -> !asked.contains(fragment) && !isGone(fragment))
+                .forEach(silent::add);
         int[] left = {asked.size() + 1};
         Runnable onAnswer =
                 () -> {
@@ -127,6 +197,8 @@ final class StripeRepair {
                                 || (reply.status() == Status.DONE
                                         && reply.digest() != fragment.digest())) {
                             noteDamage(fragment);
+                        } else if (reply.status() != Status.DONE) {
+                            silent.add(fragment);
                         }
                         onAnswer.run();
                     });
@@ -136,7 +208,9 @@ final class StripeRepair {
 
     /** Without the lease, a later primary may have deleted the fragment. */
     private void noteDamage(Fragment fragment) {
-        if (term.primary.hasLease() && damaged.add(fragment)) {
+        if (!term.primary.hasLease()) {
+            silent.add(fragment);
+        } else if (damaged.add(fragment)) {
             found++;
             term.environment.counters().corrupt.increment();
             LOG.warn(
@@ -155,11 +229,7 @@ final class StripeRepair {
                 0,
                 () -> {
                     StripeMap map = new StripeMap(stripes);
-                    isComplete =
-                            !chunk.isLost()
-                                    && stripes.stream()
-                                            .allMatch(stripe ->
-                                                    writes.placement.misplaced(stripe).isEmpty());
+
                     if (map.equals(chunk.map())) {
                         writes.end(map);
                         then.run();
@@ -168,8 +238,8 @@ final class StripeRepair {
                     writes.commit(
                             chunk,
                             map,
-                            isCommitted -> {
-                                isComplete &= isCommitted;
+                            isStored -> {
+                                isCommitted = isStored;
                                 if (isCommitted) {
                                     damaged.retainAll(map.fragments());
                                     term.environment
@@ -202,7 +272,7 @@ final class StripeRepair {
                                                 .fragments()
                                                 .isUp(target.device()))
                         .toList();
-        if (candidates.isEmpty() || lost.contains(stripe) || !term.mayChange(chunk.id())) {
+        if (candidates.isEmpty() || stripe.isTombstone() || !term.mayRepair(chunk.id())) {
             next.run();
             return;
         }
@@ -215,9 +285,8 @@ final class StripeRepair {
                     result.damaged().stream()
                             .forEach(each -> noteDamage(stripe.fragments().get(each)));
                     if (blocks == null) {
-                        if (stripe.fragments().stream().filter(damaged::contains).count()
-                                > stripe.code().parity()) {
-                            lost.add(stripe);
+                        if (result.isLost() && term.primary.hasLease()) {
+                            lost.add(stripe.fragments().get(fragment));
                         }
                         next.run();
                         return;
@@ -225,6 +294,8 @@ final class StripeRepair {
                     movedBytes += blocks.data().length();
                     writes.willFree(stripe.fragments().get(fragment).device(), blocks.count());
                     writes.store(
+                            stripe,
+                            fragment,
                             blocks,
                             candidates,
                             domains,
@@ -243,6 +314,71 @@ final class StripeRepair {
                                 next.run();
                             });
                 });
+    }
+
+    /** Notes the damage that is left after {@link #verify} and {@link #repair}. */
+    void assess(ChunkDamage damage, Runnable then) {
+        assess(0, damage, then);
+    }
+
+    private void assess(int from, ChunkDamage damage, Runnable then) {
+        for (int index = from; index < stripes.size(); index++) {
+            Stripe stripe = stripes.get(index);
+            int corrupt = count(stripe, damaged::contains);
+            int missing = corrupt + count(stripe, this::isGone);
+            if (stripe.isTombstone()) {
+                remnants.set(index);
+                damage.add(Kind.LOST, stripe.blocksAt(_ -> true), 0);
+            } else if (missing + (corrupt > 0 ? count(stripe, silent::contains) : 0)
+                    > stripe.code().parity()) {
+                int at = index;
+                term.readRows(
+                        chunk.id(),
+                        stripe,
+                        rows -> {
+                            assess(at, rows, damage);
+                            assess(at + 1, damage, then);
+                        });
+                return;
+            } else if (corrupt + untracked(stripe) > 0) {
+                damage.add(Kind.DEGRADED, stripe.blocksAt(_ -> true), corrupt + untracked(stripe));
+            }
+        }
+        then.run();
+    }
+
+    private void assess(int index, StripeRows.Result rows, ChunkDamage damage) {
+        Stripe stripe = stripes.get(index);
+        if (!term.primary.hasLease()) {
+            silent.addAll(stripe.fragments());
+            return;
+        }
+        var gone = stripe.blocksAt(rows.lost()::get);
+        var waiting =
+                stripe.blocksAt(
+                        position -> rows.unreadable().get(position) && !rows.lost().get(position));
+        var readable = stripe.blocksAt(position -> !rows.unreadable().get(position));
+        int fragments = rows.damagedPerRow() + untracked(stripe);
+        damage.add(Kind.LOST, gone, 0);
+        damage.add(Kind.UNAVAILABLE, waiting, Math.min(fragments, stripe.code().parity()));
+        damage.add(
+                Kind.DEGRADED,
+                readable,
+                rows.unreadable().isEmpty() ? fragments : stripe.code().parity());
+        remnants.set(index, waiting.isEmpty() && readable.isEmpty());
+        if (!gone.isEmpty() || !waiting.isEmpty()) {
+            undecodable.addAll(stripe.fragments());
+        }
+        if (!readable.isEmpty() && !rows.unreadable().isEmpty()) {
+            stripe.fragments().stream()
+                    .filter(fragment -> !fragment.isMissing())
+                    .forEach(salvageable::add);
+        }
+    }
+
+    /** The missing fragments that the pool's holders do not account for. */
+    private int untracked(Stripe stripe) {
+        return count(stripe, fragment -> !writes.coding.holders().containsKey(fragment.device()));
     }
 
     /** Where a fragment's replacement may go; nowhere if it needs none. */

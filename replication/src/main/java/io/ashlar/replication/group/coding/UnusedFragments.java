@@ -7,12 +7,14 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.data.Payload;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.coding.Fragment;
+import io.ashlar.replication.coding.StripeMap;
 import io.ashlar.replication.wire.FragmentMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /**
  * Deletes those of a device's offered fragments that no stripe map will ever name
@@ -21,17 +23,22 @@ import java.util.function.Consumer;
 final class UnusedFragments {
     private final CodingTerm term;
     private final FragmentMessage.Offer offer;
-    private final Consumer<Boolean> done;
+    private final IntConsumer done;
+    private final Runnable refuse;
     private final Deque<ChunkId> left;
     private final List<ChunkId> unused = new ArrayList<>();
 
     /**
-     * @param done receives whether all fragments were examined; not called after the term has ended
+     * Neither callback runs after the term has ended.
+     *
+     * @param done receives the number of deleted fragments, if all were examined
      */
-    UnusedFragments(CodingTerm term, FragmentMessage.Offer offer, Consumer<Boolean> done) {
+    UnusedFragments(
+            CodingTerm term, FragmentMessage.Offer offer, IntConsumer done, Runnable refuse) {
         this.term = term;
         this.offer = offer;
         this.done = done;
+        this.refuse = refuse;
         left = new ArrayDeque<>(offer.fragments());
     }
 
@@ -42,7 +49,7 @@ final class UnusedFragments {
             delete();
         } else if (!term.mayWork()
                 || (!term.group.isOwn(fragment.index()) && rules.has(Rule.OFFER_OWN_CHUNKS))) {
-            done.accept(false);
+            refuse.run();
         } else {
             term.maps.lookUp(
                     fragment.volume(),
@@ -55,11 +62,36 @@ final class UnusedFragments {
                                 && !chunk.isLost()
                                 && chunk.map().fragments().stream()
                                         .noneMatch(named -> named.number() == fragment.layer())) {
-                            unused.add(fragment);
+                            dropIfReadable(fragment, chunk.map());
+                        } else {
+                            next();
                         }
-                        next();
                     });
         }
+    }
+
+    /** A stale map may need the fragment, as the successor of those that it names. */
+    private void dropIfReadable(ChunkId fragment, StripeMap map) {
+        if (!term.isVersion4() || map.fragments().isEmpty()) {
+            unused.add(fragment);
+            next();
+            return;
+        }
+        var search = new FragmentSearch(term, fragment.in(ChunkId.STRIPE_MAP_LAYER));
+        search.list(
+                map.fragments().stream().map(Fragment::device).toList(),
+                () -> {
+                    if (map.stripes().stream()
+                            .allMatch(stripe ->
+                                    stripe.isTombstone()
+                                            || stripe.fragments().stream()
+                                                            .filter(search::has)
+                                                            .count()
+                                                    >= stripe.code().data())) {
+                        unused.add(fragment);
+                    }
+                    next();
+                });
     }
 
     /** A commit proves that no later term had begun when the device listed the fragments. */
@@ -70,7 +102,7 @@ final class UnusedFragments {
                             .coding()
                             .fragments()
                             .delete(offer.device(), term.group.fragmentHome(), unused);
-                    done.accept(true);
+                    done.accept(unused.size());
                 };
         if (unused.isEmpty() || !term.environment.rules().has(Rule.OFFER_CONFIRMED)) {
             send.run();

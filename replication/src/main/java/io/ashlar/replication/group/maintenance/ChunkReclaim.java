@@ -95,6 +95,9 @@ final class ChunkReclaim {
     private final BlockRepair repair;
     private final StripeMaps maps;
 
+    /** Gets the chunks whose merge has to wait. */
+    private final WrittenChunks later;
+
     /** The device whose turn to merge this group holds, if any. */
     private @Nullable DeviceId turn;
 
@@ -107,8 +110,10 @@ final class ChunkReclaim {
             Replica replica,
             RangeLock gate,
             BlockRepair repair,
-            StripeMaps maps) {
+            StripeMaps maps,
+            WrittenChunks later) {
         this.maps = maps;
+        this.later = later;
         this.primary = primary;
         this.group = group;
         this.environment = environment;
@@ -209,7 +214,9 @@ final class ChunkReclaim {
                                 ? !chunk.hasFirst()
                                 : !chunk.above().containsKey(layer));
         garbage.forEach((layer, unseen) -> unseen.and(chunk.above().getOrDefault(layer, unseen)));
-        if (discarded == null && !found.isLost() && primary.acceptsBackgroundWrites()) {
+        if (discarded == null && !primary.acceptsBackgroundWrites()) {
+            later.add(id, index);
+        } else if (discarded == null && !found.isLost()) {
             NavigableSet<Long> bounds =
                     environment.rules().has(Rule.MERGE_BOUNDS) ? readers.bounds() : new TreeSet<>();
             for (LayerMerge move :
@@ -287,7 +294,8 @@ final class ChunkReclaim {
             return;
         }
         if (!primary.acceptsBackgroundWrites()) {
-            plan.copies.clear(); // the periodic scan merges the rest
+            plan.copies.clear();
+            later.add(plan.volume, plan.chunk.id().index());
         }
         Copy copy = blocksLeft > 0 ? plan.copies.poll() : null;
         if (copy == null) {

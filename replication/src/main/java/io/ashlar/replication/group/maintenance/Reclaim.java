@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which chunks {@link ChunkReclaim} visits (docs/protocol.md, "Reclaim"): the changed ones
- * when a volume loses a reader, those that hosts have discarded, and all chunks of layered volumes
- * at the start of a term and every hour, since overwrites leave garbage too. Owned by the group's
- * shard.
+ * when a volume loses a reader, those that hosts have discarded, all chunks of layered volumes at
+ * the start of a term, and every hour those that were written, since overwrites leave garbage too.
+ * Owned by the group's shard.
  */
 public final class Reclaim implements MaintenanceTask {
     private static final long SCAN_INTERVAL_NANOS = 3_600_000_000_000L;
@@ -60,6 +60,7 @@ public final class Reclaim implements MaintenanceTask {
     private final Replica replica;
     private final ChangedChunks changes;
     private final ChunkReclaim chunks;
+    private final WrittenChunks written;
     private final NavigableMap<VolumeId, Pass> due = new TreeMap<>();
 
     /** Blocks that hosts have discarded, by chunk. */
@@ -96,7 +97,14 @@ public final class Reclaim implements MaintenanceTask {
         this.replica = replica;
         this.seenIndex = group.viewIndex();
         this.changes = new ChangedChunks(group.view(), group.groupCount());
-        this.chunks = new ChunkReclaim(primary, group, environment, replica, gate, repair, maps);
+        this.written = new WrittenChunks(group.groupCount());
+        this.chunks =
+                new ChunkReclaim(primary, group, environment, replica, gate, repair, maps, written);
+        repair.suspects()
+                .reclaimBy(id -> {
+                    request(id.volume(), Long.MAX_VALUE).indexes.add(id.index());
+                    next();
+                });
     }
 
     public ChangedChunks changes() {
@@ -117,7 +125,7 @@ public final class Reclaim implements MaintenanceTask {
     @Override
     public void onServing() {
         hasBegun = true;
-        scanAll(0);
+        scanAll();
     }
 
     @Override
@@ -127,7 +135,7 @@ public final class Reclaim implements MaintenanceTask {
         seen.departed().forEach(chunks::cancel);
         seen.departed().stream().filter(group::isDeleted).forEach(changes::onDeleted);
         if (former.recovery().isOpen() && !group.view().recovery().isOpen()) {
-            scanAll(0);
+            scanAll();
         }
         for (Relayering change : seen.relayered()) {
             NavigableSet<Long> indexes = changes.in(change.layers());
@@ -143,7 +151,11 @@ public final class Reclaim implements MaintenanceTask {
     @Override
     public void onTick(long nowNanos) {
         if (nowNanos - scannedNanos >= SCAN_INTERVAL_NANOS) {
-            scanAll(Long.MAX_VALUE);
+            scannedNanos = nowNanos;
+            written.take()
+                    .forEach((volume, indexes) ->
+                            request(volume, Long.MAX_VALUE).indexes.addAll(indexes));
+            next();
         }
     }
 
@@ -151,6 +163,11 @@ public final class Reclaim implements MaintenanceTask {
     public void onAppend(LogEntry entry) {
         BlockRange range = entry.range();
         changes.onAppend(range.chunk());
+        if (!range.chunk().isOfFirstLayer()
+                && !range.chunk().isStripeMap()
+                && entry.kind() != LogEntry.Kind.FORCE) {
+            written.add(range.chunk().volume(), range.chunk().index());
+        }
         if (entry.kind() != LogEntry.Kind.HIDE || !mayFree(range.chunk())) {
             return;
         }
@@ -191,11 +208,11 @@ public final class Reclaim implements MaintenanceTask {
                 : layers.below().stream().anyMatch(span -> span.volume().equals(volume.id()));
     }
 
-    private void scanAll(long change) {
+    private void scanAll() {
         scannedNanos = environment.clock().nanos();
         for (VolumeRecord each : group.view().volumes().values()) {
             if (isLayered(each)) {
-                request(each.id(), change).isScan = true;
+                request(each.id(), 0).isScan = true;
             }
         }
         next();

@@ -146,6 +146,7 @@ public final class Scrub implements MaintenanceTask {
         this.settings = budget.settings();
         this.record = record;
         this.self = environment.self().node();
+        stripes.onCleared(record::forgetUnrecoverable);
         budget.historyOf(group.id())
                 .ifPresent(history -> record.adopt(history, environment.clock().nanos()));
     }
@@ -487,7 +488,10 @@ public final class Scrub implements MaintenanceTask {
                             block, copies, i, "not repaired, since the correct one is unknown");
                     reportUnrecoverable(block);
                 }
-                case LOST -> reportUnrecoverable(block);
+                case LOST -> {
+                    reportUnrecoverable(block);
+                    repair.suspects().add(block.chunk());
+                }
             }
         }
         long bytes = (long) range.count() * Sizes.BLOCK_BYTES;

@@ -6,6 +6,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.replication.ScrubHistory;
 import io.ashlar.replication.ScrubSettings;
 import io.ashlar.replication.ScrubStatus;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -247,6 +248,12 @@ public final class ScrubRecord {
     boolean noteUnrecoverable(ChunkId chunk, int block) {
         return unrecoverable.size() < ScrubStatus.PLACES_MAX
                 && unrecoverable.add(new ScrubStatus.BlockLocation(chunk, block));
+    }
+
+    /** Forgets blocks of a chunk that were lost, in any layer, and no longer are. */
+    void forgetUnrecoverable(ChunkId chunk, BitSet blocks) {
+        unrecoverable.removeIf(place ->
+                place.chunk().in(chunk.layer()).equals(chunk) && blocks.get(place.block()));
     }
 
     ScrubStatus status(long nowNanos, @Nullable Order running, long chunksDone) {

@@ -176,15 +176,8 @@ public final class Primary implements PrimaryTerm {
         this.reclaim = new Reclaim(this, group, environment, replica, gate, repair, maps);
         this.coding =
                 new Coding(
-                        this,
-                        group,
-                        environment,
-                        replica,
-                        gate,
-                        repair,
-                        maps,
-                        requests.frozen(),
-                        reclaim.changes());
+                        this, group, environment, replica, gate, repair, maps, reclaim.changes());
+
         this.scrub =
                 new Scrub(
                         this,

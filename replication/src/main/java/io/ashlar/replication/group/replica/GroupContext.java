@@ -7,6 +7,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Striping;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.cluster.FragmentInventory;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
@@ -190,6 +191,11 @@ public final class GroupContext {
     public PoolCoding coding() {
         Pool pool = view.pools().get(id.pool());
         return pool == null ? PoolCoding.NONE : pool.coding();
+    }
+
+    public FragmentInventory inventory() {
+        Pool pool = view.pools().get(id.pool());
+        return pool == null ? FragmentInventory.NONE : pool.inventory();
     }
 
     /** The id under which devices store this group's fragments. */

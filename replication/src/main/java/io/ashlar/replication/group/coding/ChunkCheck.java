@@ -1,0 +1,318 @@
+package io.ashlar.replication.group.coding;
+
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.LayerSpan;
+import io.ashlar.common.Sizes;
+import io.ashlar.metadata.cluster.GroupDamage;
+import io.ashlar.metadata.cluster.GroupDamage.Kind;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.replication.coding.Fragment;
+import io.ashlar.replication.coding.StripeMap;
+import io.ashlar.replication.coding.StripeMapCodec;
+import io.ashlar.replication.coding.Successors;
+import io.ashlar.replication.group.blocks.BlockRepair;
+import io.ashlar.replication.group.blocks.ChunkIndex;
+import io.ashlar.replication.group.blocks.LayerGarbage;
+import io.ashlar.replication.group.blocks.StripeCheck;
+import io.ashlar.replication.group.shared.CodingServices;
+import io.ashlar.replication.group.shared.FragmentClient;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies one chunk, repairs what it can, and says what is left (docs/protocol.md, "Recorded
+ * damage"). It does not call back after the term has ended. Owned by the group's shard.
+ *
+ * <pre>
+ *   repair ──unreadable blocks──▶ look for successors ──▶ salvage the readable blocks
+ *     ▲                                   │ found                    │
+ *     └───────────────────────────────────┴──────────────────────────┘   each at most once
+ * </pre>
+ */
+final class ChunkCheck {
+    /**
+     * @param ranges the damage that is left
+     * @param isConclusive false if a device did not answer, so that there may be more
+     * @param conforms whether its stripes have the pool's code and layout, except for remnants
+     */
+    record Result(
+            StripeCheck check,
+            List<GroupDamage.Range> ranges,
+            boolean isConclusive,
+            boolean conforms,
+            boolean hasRemnants) {}
+
+    private static final StripeCheck NOTHING = new StripeCheck(0, 0, 0, List.of());
+
+    private final CodingTerm term;
+    private final BlockRepair repair;
+    private final Encoding encoding;
+    private final ChunkId id;
+    private final boolean inspectsReplicas;
+    private final Consumer<Result> done;
+
+    /** What follows when the chunk is unlocked. */
+    private Runnable next = () -> {};
+
+    private StripeCheck total = NOTHING;
+    private boolean hasReplacedMap;
+    private boolean hasSearched;
+    private boolean hasSalvaged;
+
+    ChunkCheck(
+            CodingTerm term,
+            BlockRepair repair,
+            Encoding encoding,
+            ChunkId id,
+            boolean inspectsReplicas,
+            Consumer<Result> done) {
+        this.term = term;
+        this.repair = repair;
+        this.encoding = encoding;
+        this.id = id;
+        this.inspectsReplicas = inspectsReplicas;
+        this.done = done;
+    }
+
+    void start() {
+        withChunk((chunk, unlock) -> {
+            VolumeRecord volume = term.group.resident(id.volume());
+            if (volume == null) {
+                next =
+                        () ->
+                                done.accept(
+                                        new Result(
+                                                total,
+                                                List.of(),
+                                                true,
+                                                chunk.mapBlocks() == 0,
+                                                false));
+                unlock.accept(0);
+                return;
+            }
+            var replicas =
+                    new ReplicaInspection(
+                            term, repair, chunk, volume.chunkBytes() / Sizes.BLOCK_BYTES);
+            Runnable then =
+                    () -> {
+                        var damage = new ChunkDamage();
+                        damage.add(Kind.LOST, replicas.lost(), 0);
+                        if (chunk.isLost()) {
+                            replaceMap(chunk, volume, replicas, damage, unlock);
+                        } else {
+                            term.maps.presume(id, null);
+                            repairStripes(chunk, volume, damage, unlock);
+                        }
+                    };
+            if (inspectsReplicas || chunk.isLost()) {
+                replicas.run(then);
+            } else {
+                then.run();
+            }
+        });
+    }
+
+    private void withChunk(BiConsumer<ChunkIndex, LongConsumer> work) {
+        term.withChunk(
+                CodingServices.Work.REPAIR,
+                id,
+                unlock ->
+                        term.maps.lookUp(
+                                id.volume(), id.index(), chunk -> work.accept(chunk, unlock)),
+                () -> next.run());
+    }
+
+    private void replaceMap(
+            ChunkIndex chunk,
+            VolumeRecord volume,
+            ReplicaInspection replicas,
+            ChunkDamage damage,
+            LongConsumer unlock) {
+        BiConsumer<@Nullable StripeMap, Boolean> then =
+                (tombstones, isStored) -> {
+                    if (isStored && !hasReplacedMap) {
+                        hasReplacedMap = true;
+                        next = this::start;
+                    } else if (tombstones != null) {
+                        damage.add(Kind.LOST, tombstones.blocks(), 0);
+                        finishWith(chunk.with(tombstones), volume, damage, true, false, false);
+                    } else {
+                        long blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
+                        var whole =
+                                new GroupDamage.Range(
+                                        Kind.UNAVAILABLE,
+                                        id.volume(),
+                                        id.index() * blocks,
+                                        (id.index() + 1) * blocks,
+                                        blocks,
+                                        true,
+                                        0);
+                        next =
+                                () ->
+                                        done.accept(
+                                                new Result(
+                                                        total,
+                                                        List.of(whole),
+                                                        false,
+                                                        false,
+                                                        false));
+                    }
+                    unlock.accept(0);
+                };
+        if (term.isVersion4()) {
+            new LostMap(term, chunk, volume, replicas.ofFirstLayer()).replace(then);
+        } else {
+            then.accept(null, false);
+        }
+    }
+
+    private void repairStripes(
+            ChunkIndex chunk, VolumeRecord volume, ChunkDamage damage, LongConsumer unlock) {
+        var stripes = new StripeRepair(term, chunk, false);
+        stripes.verify(() ->
+                stripes.repair(() ->
+                        stripes.assess(
+                                damage,
+                                () -> {
+                                    StripeCheck found = stripes.result();
+                                    total =
+                                            new StripeCheck(
+                                                    total.bytes() + found.bytes(),
+                                                    Math.max(total.damaged(), found.damaged()),
+                                                    total.repaired() + found.repaired(),
+                                                    List.of());
+                                    finishWith(
+                                            chunk,
+                                            volume,
+                                            damage,
+                                            stripes.isConclusive(),
+                                            stripes.isComplete() && stripes.hasCode(),
+                                            stripes.hasRemnants());
+                                    Runnable finish = next;
+                                    Runnable salvage = () -> salvage(stripes.salvageable(), finish);
+                                    next =
+                                            stripes.undecodable().isEmpty()
+                                                            || hasSearched
+                                                            || !term.isVersion4()
+                                                    ? salvage
+                                                    : () -> search(stripes.undecodable(), salvage);
+                                    unlock.accept(stripes.movedBytes());
+                                })));
+    }
+
+    /** Makes the report the next step. */
+    private void finishWith(
+            ChunkIndex chunk,
+            VolumeRecord volume,
+            ChunkDamage damage,
+            boolean isConclusive,
+            boolean conforms,
+            boolean hasRemnants) {
+        int blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
+        VolumeRecord present = Objects.requireNonNullElse(term.group.resident(id.volume()), volume);
+        Function<Collection<List<LayerSpan>>, Map<Long, BitSet>> unseenBy =
+                readers -> LayerGarbage.of(id.volume(), id.index(), blocks, chunk.all(), readers);
+        // A recovered state may not list every reader.
+        boolean hasGarbage =
+                term.mayChange(id)
+                        && damage.dropGarbage(
+                                unseenBy.apply(term.group.readersOf(present).spans()));
+        List<BlockRange> unreadable =
+                damage.lost(id).stream()
+                        .map(run -> new BlockRange(run.chunk(), run.first(), 1))
+                        .toList();
+        var result =
+                new Result(
+                        new StripeCheck(
+                                total.bytes(), total.damaged(), total.repaired(), unreadable),
+                        damage.ranges(
+                                id,
+                                blocks,
+                                unseenBy.apply(List.of(present.layers().layers(present.id())))),
+                        isConclusive,
+                        conforms,
+                        hasRemnants);
+        next =
+                () -> {
+                    if (hasGarbage) {
+                        term.suspects.reclaim(id);
+                    }
+                    done.accept(result);
+                };
+    }
+
+    private void search(Set<Fragment> undecodable, Runnable otherwise) {
+        hasSearched = true;
+        withChunk((chunk, unlock) -> {
+            next = otherwise;
+            var writes = new FragmentWrites(term, id);
+            var search = new FragmentSearch(term, id);
+            // A group that has reported the layout must name no device outside it.
+            boolean hasReported = !writes.coding.left().contains(term.group.id());
+            search.list(
+                    hasReported
+                            ? writes.coding.layout().devices().keySet()
+                            : writes.coding.holders().keySet(),
+                    () ->
+                            search.describe(
+                                    chunk.map(),
+                                    found -> {
+                                        FragmentClient client =
+                                                term.environment.coding().fragments();
+                                        StripeMap map =
+                                                Successors.relink(
+                                                        chunk.map(),
+                                                        stripe ->
+                                                                !stripe.isTombstone()
+                                                                        && undecodable.containsAll(
+                                                                                stripe.fragments()),
+                                                        fragment ->
+                                                                client.nodeOf(fragment.device())
+                                                                                == null
+                                                                        || (search.hasAnswered(
+                                                                                        fragment
+                                                                                                .device())
+                                                                                && !search.has(
+                                                                                        fragment)),
+                                                        found);
+                                        VolumeRecord volume = term.group.resident(id.volume());
+                                        if (volume == null
+                                                || chunk.map()
+                                                        .fragments()
+                                                        .containsAll(map.fragments())
+                                                || !StripeMapCodec.fits(
+                                                        map,
+                                                        volume.chunkBytes() / Sizes.BLOCK_BYTES)) {
+                                            unlock.accept(0);
+                                            return;
+                                        }
+                                        writes.commit(
+                                                chunk,
+                                                map,
+                                                _ -> {
+                                                    next = this::start;
+                                                    unlock.accept(0);
+                                                });
+                                    }));
+        });
+    }
+
+    private void salvage(Set<Fragment> salvageable, Runnable otherwise) {
+        if (salvageable.isEmpty() || hasSalvaged || !term.mayChange(id)) {
+            otherwise.run();
+        } else {
+            hasSalvaged = true;
+            encoding.code(CodingServices.Work.REPAIR, id, salvageable, _ -> start());
+        }
+    }
+}

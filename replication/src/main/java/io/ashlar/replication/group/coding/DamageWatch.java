@@ -1,0 +1,327 @@
+package io.ashlar.replication.group.coding;
+
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.Sizes;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.GroupDamage;
+import io.ashlar.metadata.cluster.GroupDamage.Kind;
+import io.ashlar.metadata.cluster.GroupDamage.Range;
+import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.blocks.BlockRepair;
+import io.ashlar.replication.group.blocks.StripeCheck;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the chunks in which damage was met, keeps the group's record of what is left, and checks
+ * those chunks again until it is gone (docs/protocol.md, "Recorded damage"). Owned by the group's
+ * shard.
+ */
+final class DamageWatch {
+    private static final long SECOND = 1_000_000_000L;
+    private static final long PAUSE_NANOS_MIN = 2 * SECOND;
+
+    /** Damage that is no loss may end with a node's return, or with free space. */
+    private static final long PAUSE_NANOS_MAX = 60 * SECOND;
+
+    private static final long LOSS_PAUSE_NANOS_MAX = 3600 * SECOND;
+
+    /**
+     * The ranges that all groups of a cluster record together, unless that leaves each under two.
+     */
+    private static final int CLUSTER_RANGES_MAX = 32_768;
+
+    /** A chunk with damage. */
+    private static final class Entry {
+        List<Range> ranges = List.of();
+        BitSet lost = new BitSet();
+        long checkedNanos;
+        long pauseNanos;
+    }
+
+    private final CodingTerm term;
+    private final BlockRepair repair;
+    private final Encoding encoding;
+    private final NavigableMap<ChunkId, Entry> entries = new TreeMap<>();
+
+    /** The chunks whose next check is due. */
+    private final Deque<ChunkId> due = new ArrayDeque<>();
+
+    /** What earlier primaries have recorded, until {@link #walk} has checked it. */
+    private GroupDamage inherited;
+
+    private @Nullable GroupWalk walk;
+
+    /** Null if the entries have changed since it was computed. */
+    private @Nullable GroupDamage summary;
+
+    private BiConsumer<ChunkId, BitSet> cleared = (_, _) -> {};
+    private long reportNanos;
+    private long plannedNanos;
+    private boolean isBusy;
+
+    DamageWatch(CodingTerm term, BlockRepair repair, Encoding encoding) {
+        this.term = term;
+        this.repair = repair;
+        this.encoding = encoding;
+        inherited = recorded();
+        reportNanos = term.environment.clock().nanos();
+        plannedNanos = reportNanos;
+        if (!inherited.equals(GroupDamage.NONE)) {
+            walk =
+                    new GroupWalk(
+                            term,
+                            null,
+                            chunk -> inherited.isPartial() || !inheritedIn(chunk).isEmpty());
+        }
+    }
+
+    private GroupDamage recorded() {
+        Pool pool = term.group.view().pools().get(term.group.id().pool());
+        return pool == null ? GroupDamage.NONE : pool.damage().of(term.group.id());
+    }
+
+    private List<Range> inheritedIn(ChunkId chunk) {
+        VolumeRecord volume = term.group.resident(chunk.volume());
+        long blocks = volume == null ? 0 : volume.chunkBytes() / Sizes.BLOCK_BYTES;
+        List<Range> inside = new ArrayList<>();
+        for (Range range : inherited.ranges()) {
+            long first = Math.max(range.first(), chunk.index() * blocks);
+            long end = Math.min(range.end(), (chunk.index() + 1) * blocks);
+            if (range.volume().equals(chunk.volume()) && first < end) {
+                inside.add(
+                        new Range(
+                                range.kind(),
+                                range.volume(),
+                                first,
+                                end,
+                                Math.min(range.blocks(), end - first),
+                                range.isCurrent(),
+                                range.fragments()));
+            }
+        }
+        return inside;
+    }
+
+    /** Whether the control state has all that was found. */
+    boolean isRecorded() {
+        return !term.isVersion4()
+                || !term.environment.rules().has(Rule.DAMAGE_RECORDED)
+                || recorded().equals(summary());
+    }
+
+    boolean isIdle() {
+        return term.suspects.reported().isEmpty() && due.isEmpty() && walk == null && isRecorded();
+    }
+
+    /** A device or a replica that returns may have what was lost, and a reader may have gone. */
+    void onView(ControlState former) {
+        ControlState view = term.group.view();
+        if (!entries.isEmpty()
+                && (!former.nodes().equals(view.nodes())
+                        || former.recovery().isOpen() != view.recovery().isOpen()
+                        || !Objects.equals(
+                                former.placementGroups().get(term.group.id()),
+                                view.placementGroups().get(term.group.id())))) {
+            entries.values().forEach(entry -> entry.pauseNanos = PAUSE_NANOS_MIN);
+        }
+    }
+
+    void onTick(long nowNanos) {
+        if (!term.primary.isServing()) {
+            return;
+        }
+        if (!isRecorded() && nowNanos - reportNanos >= 0) {
+            // Less often for widespread damage, which changes with every chunk that is checked.
+            reportNanos = nowNanos + Math.min(PAUSE_NANOS_MAX, SECOND / 4 * (1 + entries.size()));
+            term.report(
+                    new ClusterCommand.ReportDamage(
+                            term.group.id(), term.primary.primaryEpoch(), summary()));
+        }
+        if (due.isEmpty() && !isBusy && nowNanos - plannedNanos >= SECOND / 2) {
+            plannedNanos = nowNanos;
+            entries.forEach((id, entry) -> {
+                if (nowNanos - entry.checkedNanos >= entry.pauseNanos) {
+                    due.add(id);
+                }
+            });
+        }
+        next();
+    }
+
+    /** New suspects go first, since hosts' reads may wait for them. */
+    private void next() {
+        if (isBusy || !term.primary.isServing()) {
+            return;
+        }
+        ChunkId id = null;
+        while (id == null && !term.suspects.reported().isEmpty()) {
+            id = term.suspects.reported().removeFirst();
+            Entry known = entries.get(id);
+            if (known != null) {
+                known.pauseNanos = PAUSE_NANOS_MIN;
+                id = null;
+            }
+        }
+        GroupWalk running = walk;
+        if (id != null || (running == null && !due.isEmpty())) {
+            recheck(id != null ? id : due.removeFirst());
+        } else if (running != null) {
+            isBusy = true;
+            running.next(listed -> {
+                if (listed != null) {
+                    recheck(listed);
+                    return;
+                }
+                walk = null;
+                inherited = GroupDamage.NONE;
+                summary = null;
+                isBusy = false;
+            });
+        }
+    }
+
+    private void recheck(ChunkId id) {
+        isBusy = true;
+        long beganNanos = term.environment.clock().nanos();
+        run(
+                id,
+                true,
+                _ ->
+                        term.environment.throttle(
+                                term.group.shard(),
+                                beganNanos,
+                                () -> {
+                                    isBusy = false;
+                                    next();
+                                }));
+    }
+
+    void check(ChunkId map, Consumer<StripeCheck> done) {
+        examine(map, result -> done.accept(result.check()));
+    }
+
+    void onCleared(BiConsumer<ChunkId, BitSet> listener) {
+        cleared = listener;
+    }
+
+    /** Verifies and repairs a chunk's stripes, and records what is left. */
+    void examine(ChunkId id, Consumer<ChunkCheck.Result> done) {
+        run(id, entries.containsKey(id) || !inheritedIn(id).isEmpty(), done);
+    }
+
+    private void run(ChunkId id, boolean inspectsReplicas, Consumer<ChunkCheck.Result> done) {
+        new ChunkCheck(
+                        term,
+                        repair,
+                        encoding,
+                        id,
+                        inspectsReplicas,
+                        result -> {
+                            if (inspectsReplicas && !result.ranges().isEmpty()) {
+                                term.suspects
+                                        .reported()
+                                        .remove(id); // The check's own reads have reported it.
+                            }
+                            if (inspectsReplicas || !entries.containsKey(id)) {
+                                note(id, result);
+                            } else {
+                                term.suspects.add(id);
+                            }
+                            done.accept(result);
+                        })
+                .start();
+    }
+
+    private void note(ChunkId id, ChunkCheck.Result result) {
+        Entry entry = entries.getOrDefault(id, new Entry());
+        List<Range> former = entries.containsKey(id) ? entry.ranges : inheritedIn(id);
+        // What a silent device was known to lack, it still lacks.
+        entry.ranges =
+                result.isConclusive() || !result.ranges().isEmpty() ? result.ranges() : former;
+        BitSet gone = entry.lost;
+        entry.lost = lostBlocks(id, entry.ranges);
+        gone.andNot(entry.lost);
+        if (!gone.isEmpty()) {
+            cleared.accept(id, gone);
+        }
+        boolean isFinal =
+                result.isConclusive()
+                        && result.conforms()
+                        && entry.ranges.stream().allMatch(range -> range.kind() == Kind.LOST);
+        entry.checkedNanos = term.environment.clock().nanos();
+        entry.pauseNanos =
+                Math.clamp(
+                        2 * entry.pauseNanos,
+                        PAUSE_NANOS_MIN,
+                        isFinal ? LOSS_PAUSE_NANOS_MAX : PAUSE_NANOS_MAX);
+        entries.compute(id, (_, _) -> entry.ranges.isEmpty() ? null : entry);
+        term.suspects.setKnown(id, !entry.ranges.isEmpty());
+        if (!entry.ranges.isEmpty() || !former.isEmpty()) {
+            summary = null;
+            term.group.markActive();
+        }
+        if (entry.ranges.isEmpty() && !former.isEmpty()) {
+            encoding.request(id); // A remnant that is readable again is sparse.
+        }
+    }
+
+    private BitSet lostBlocks(ChunkId id, List<Range> ranges) {
+        VolumeRecord volume = term.group.resident(id.volume());
+        BitSet lost = new BitSet();
+        for (Range range : ranges) {
+            if (volume != null && range.kind() == Kind.LOST) {
+                long start = id.index() * (volume.chunkBytes() / Sizes.BLOCK_BYTES);
+                lost.set((int) (range.first() - start), (int) (range.end() - start));
+            }
+        }
+        return lost;
+    }
+
+    private GroupDamage summary() {
+        if (summary != null) {
+            return summary;
+        }
+        List<Range> all = new ArrayList<>(inherited.ranges());
+        entries.values().stream()
+                .flatMap(entry -> entry.ranges.stream())
+                .filter(range -> inherited.ranges().stream().noneMatch(old -> old.covers(range)))
+                .forEach(all::add);
+        int countMax =
+                Math.clamp(
+                        CLUSTER_RANGES_MAX
+                                / Math.max(1, term.group.view().placementGroups().size()),
+                        2,
+                        GroupDamage.RANGES_MAX);
+        List<Range> joined = GroupDamage.joined(all, countMax);
+        List<Range> kept = joined;
+        if (joined.size() > countMax) {
+            // The range with the most damaged fragments limits every promise.
+            Range weakest = Collections.max(joined, Comparator.comparingInt(Range::fragments));
+            kept =
+                    Stream.concat(
+                                    Stream.of(weakest),
+                                    joined.stream().sorted(Comparator.comparing(Range::kind)))
+                            .distinct()
+                            .limit(countMax)
+                            .toList();
+        }
+        summary = new GroupDamage(kept, inherited.isPartial() || kept.size() < joined.size());
+        return summary;
+    }
+}
