@@ -71,7 +71,8 @@ final class Combination {
                                         hasControlLoop,
                                         recovers,
                                         encodes,
-                                        hasSmallDisks));
+                                        hasSmallDisks,
+                                        hasControlLoop));
         if (kinds.contains(FaultKind.SLOW_DISK)) {
             options = options.withFaultsFor(SLOW_DISK_FAULT_NANOS);
         }

@@ -107,15 +107,17 @@ public record Options(
      * @param recovers whether the cluster is recovered during the faults
      * @param encodes whether pools get erasure codes, which needs the control loop
      * @param hasSmallDisks whether disks have small and unequal capacities during the faults
+     * @param checksPromises whether health is taken at its word, and the run ends with disasters
      */
     public record Operation(
             int firstFormat,
             boolean hasControlLoop,
             boolean recovers,
             boolean encodes,
-            boolean hasSmallDisks) {
+            boolean hasSmallDisks,
+            boolean checksPromises) {
         static final Operation PLAIN =
-                new Operation(FormatVersion.NEWEST.number(), false, false, false, false);
+                new Operation(FormatVersion.NEWEST.number(), false, false, false, false, false);
     }
 
     /**

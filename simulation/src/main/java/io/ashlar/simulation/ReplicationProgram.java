@@ -41,6 +41,7 @@ public final class ReplicationProgram implements NodeProgram {
     private final ReplicationSettings settings;
     private final @Nullable HealingRules healing;
     private boolean measuresLatency;
+    private boolean scrubsOnRequest;
     private BiFunction<SimProcess, SimMetadata, ExternalImages> images =
             (process, _) -> new SimImages(process);
 
@@ -62,6 +63,12 @@ public final class ReplicationProgram implements NodeProgram {
     /** Makes the nodes detect slow components. Call before the first node starts. */
     public ReplicationProgram measuringLatency() {
         measuresLatency = true;
+        return this;
+    }
+
+    /** Gives the nodes the shipped scrub schedule, of days. Call before the first node starts. */
+    public ReplicationProgram scrubbingOnRequest() {
+        scrubsOnRequest = true;
         return this;
     }
 
@@ -146,7 +153,7 @@ public final class ReplicationProgram implements NodeProgram {
                 new ReplicationNode(
                         process.clock(),
                         settings,
-                        scrub(process.world().seed()),
+                        scrubsOnRequest ? ScrubSettings.DEFAULT : scrub(process.world().seed()),
                         rules,
                         transport,
                         metadata,

@@ -524,6 +524,22 @@ public enum Scenario {
                             FaultKind.FREEZE_VIEW,
                             FaultKind.RESTART_AT_ONCE,
                             FaultKind.POWER_CUT))),
+    /** Few faults on up to seven nodes with codes, so that the time goes to the disasters. */
+    DAMAGED_STRIPES(drawn ->
+            drawn.on(
+                            new Options.Cluster(
+                                    4 + (int) (drawn.faultNanos() % 4),
+                                    1 + (int) (drawn.faultNanos() % 3) / 2,
+                                    3,
+                                    2,
+                                    2))
+                    .under(drawn.load().busy(1, SimWorld.SECOND, 0.5, SimWorld.SECOND))
+                    .with(drawn.faults().with(EnumSet.of(FaultKind.KILL)))
+                    .with(
+                            new Options.Operation(
+                                    FormatVersion.NEWEST.number(), true, false, true, false, true))
+                    .withPowerCut(false)
+                    .withFaultsFor(3 * SimWorld.SECOND)),
     /** Fragments that move for drains and lost disks, and rot, while groups split and views lag. */
     MOVED_STRIPES(drawn ->
             encoding(
@@ -612,7 +628,7 @@ public enum Scenario {
         return drawn.on(shape)
                 .with(
                         new Options.Operation(
-                                FormatVersion.NEWEST.number(), true, false, false, false));
+                                FormatVersion.NEWEST.number(), true, false, false, false, false));
     }
 
     /** Adds splits to the faults, and enough chunks for the children to have some. */
@@ -629,7 +645,7 @@ public enum Scenario {
                 .with(faults)
                 .with(
                         new Options.Operation(
-                                FormatVersion.NEWEST.number(), true, false, true, false))
+                                FormatVersion.NEWEST.number(), true, false, true, false, false))
                 .withFaultsFor(2 * drawn.faultNanos());
     }
 

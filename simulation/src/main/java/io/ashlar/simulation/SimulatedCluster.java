@@ -1,5 +1,6 @@
 package io.ashlar.simulation;
 
+import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -22,8 +23,11 @@ import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ScrubStatus;
+import io.ashlar.replication.coding.StripeMap;
+import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.faults.FaultInjector;
 import io.ashlar.simulation.faults.FaultTarget;
+import io.ashlar.simulation.promises.Testbed;
 import io.ashlar.simulation.space.SmallDisks;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.workload.Custody;
@@ -46,6 +50,7 @@ import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.VolumeService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -60,7 +65,8 @@ public final class SimulatedCluster
         implements FaultTarget,
                 SimulatedHost.Targets,
                 SnapshotWorkload.Cluster,
-                CloneWorkload.Ground {
+                CloneWorkload.Ground,
+                Testbed {
     private static final long GROWTH_NANOS = 150 * SimWorld.MILLI;
     private static final long LIMITS_NANOS = 3 * SimWorld.SECOND;
     private static final int FIRST_HOST_ID = 1_001;
@@ -520,6 +526,7 @@ public final class SimulatedCluster
 
     // Accessors for the simulation's components.
 
+    @Override
     public SimWorld world() {
         return world;
     }
@@ -532,6 +539,7 @@ public final class SimulatedCluster
         return program;
     }
 
+    @Override
     public SimControlLog log() {
 
         return log;
@@ -589,8 +597,41 @@ public final class SimulatedCluster
         return nodes.values();
     }
 
+    @Override
     public List<SimDisk> disksOf(NodeId node) {
         return simNode(node).disks();
+    }
+
+    @Override
+    public Optional<SimProcess> runningOn(NodeId node) {
+        return Optional.ofNullable(simNode(node).life())
+                .map(SimNode.Life::process)
+                .filter(SimProcess::isRunning);
+    }
+
+    @Override
+    public void stopGracefully(NodeId node) {
+        SimNode.Life life = simNode(node).life();
+        if (life != null && life.program().groups() instanceof ReplicationNode groups) {
+            boolean[] isSealed = new boolean[1];
+            groups.sealFragments(() -> isSealed[0] = true);
+            world.runUntil(() -> isSealed[0], 5 * SimWorld.SECOND);
+        }
+        kill(node);
+    }
+
+    @Override
+    public void putBack(NodeId node, Map<SimDisk, SimDisk.Image> images) {
+        cutPower(node);
+        images.forEach((disk, image) -> {
+            disk.restore(image);
+            stripes.onPutBack(disk);
+        });
+    }
+
+    @Override
+    public Map<ChunkId, StripeMap> mapsOn(SimDisk disk, PgId pg) {
+        return StripeInvariants.mapsOf(disk, pg);
     }
 
     SimNode simNode(NodeId id) {

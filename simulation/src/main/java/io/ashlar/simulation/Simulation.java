@@ -1,12 +1,15 @@
 package io.ashlar.simulation;
 
+import io.ashlar.simulation.promises.Disasters;
+import io.ashlar.simulation.promises.TruthCheck;
+import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run from one seed: warm-up, faults, healing, convergence, an optional power failure, and the
- * checks.
+ * One run from one seed: warm-up, faults, healing, convergence, an optional power failure, the
+ * checks, and optional {@link Disasters}.
  */
 public final class Simulation {
     private static final long CONVERGE_NANOS_MAX = 90 * SimWorld.SECOND;
@@ -50,6 +53,12 @@ public final class Simulation {
 
     private static void drive(SimulatedCluster cluster, Options options) {
         Convergence convergence = cluster.convergence();
+        // Draws of their own leave the rest of the run as it is without these checks.
+        var random = new SimRandom(cluster.world().seed() ^ 0x5BE0CD19137E2179L);
+        var truth = new TruthCheck(cluster, random);
+        if (options.operation().checksPromises()) {
+            truth.sample();
+        }
         cluster.runWithFaults();
         cluster.healAllFaults();
         convergence.await(CONVERGE_NANOS_MAX);
@@ -67,6 +76,12 @@ public final class Simulation {
             cluster.cutAllPower();
             convergence.await(CONVERGE_NANOS_MAX);
             convergence.verifyEverything(CONVERGE_NANOS_MAX);
+        }
+        if (options.operation().checksPromises()) {
+            // The history has been checked. From here on, data may be lost.
+            cluster.ledger().lastDone().clear();
+            cluster.network().endSpikes();
+            new Disasters(cluster, random, truth).run();
         }
     }
 }

@@ -22,6 +22,7 @@ import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.coding.Stripe;
 import io.ashlar.replication.coding.StripeMap;
 import io.ashlar.replication.coding.StripeMapCodec;
+import io.ashlar.replication.fragments.Seals;
 import io.ashlar.replication.group.blocks.LayerGarbage;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.world.SimDisk;
@@ -35,6 +36,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The invariants E1, E2 and E4 of docs/protocol.md, and reads through stripes for the other checks.
@@ -52,13 +56,34 @@ final class StripeInvariants {
     private final Set<Stored> named = new HashSet<>();
     private final Map<Integer, Set<DeviceId>> holders = new HashMap<>();
 
+    /** What disks had been given before they were put back, and the members that they were then. */
+    private final Map<DeviceId, Set<Stored>> putBack = new HashMap<>();
+
+    private final Set<Member> stale = new HashSet<>();
+
     StripeInvariants(SimulatedCluster cluster) {
         this.cluster = cluster;
+    }
+
+    /** Its replicas are stale until they have caught up, and it may have lost fragments. */
+    void onPutBack(SimDisk disk) {
+        putBack.put(
+                disk.id(),
+                written.keySet().stream()
+                        .filter(stored -> stored.device.equals(disk.id()))
+                        .collect(Collectors.toSet()));
+        cluster.newest().placementGroups().values().stream()
+                .map(config -> config.members().get(disk.node()))
+                .filter(Objects::nonNull)
+                .forEach(stale::add);
     }
 
     /** Called before a disk applies an op. */
     void onOp(SimDisk disk, StoreOp op) {
         if (op instanceof StoreOp.Copy copy && Fragment.isHome(copy.pg())) {
+            if (copy.range().first() > 0 || copy.range().chunk().equals(Seals.CHUNK)) {
+                return;
+            }
             Blocks former = written.put(new Stored(disk.id(), copy.range().chunk()), copy.blocks());
             if (former != null && !Arrays.equals(former.checksums(), copy.blocks().checksums())) {
                 throw new Violation("E2", disk.node() + " changes fragment " + copy.range());
@@ -84,13 +109,16 @@ final class StripeInvariants {
         Pool pool = Objects.requireNonNull(cluster.newest().pools().get(pg.pool()));
         for (Stripe stripe : map.stripes()) {
             List<NodeId> nodes = new ArrayList<>();
-            for (Fragment fragment : stripe.fragments()) {
+            for (Fragment fragment : new StripeMap(List.of(stripe)).fragments()) {
                 SimDisk disk = cluster.disk(fragment.device());
                 ChunkId id = chunk.in(fragment.number());
                 boolean isNew = named.add(new Stored(fragment.device(), id));
                 if (disk != null && !disk.hasFailed()) {
                     nodes.add(disk.node());
-                    if (isNew && !disk.isDurable(Fragment.home(pg, pool.striping()), id)) {
+                    if (isNew
+                            && !putBack.getOrDefault(disk.id(), Set.of())
+                                    .contains(new Stored(disk.id(), id))
+                            && !disk.isDurable(Fragment.home(pg, pool.striping()), id)) {
                         throw new Violation(
                                 "E1",
                                 pg + " names " + id + ", which is not durable on " + disk.node());
@@ -162,9 +190,16 @@ final class StripeInvariants {
                         VolumeRecord volume = state.volumes().get(chunk.volume());
                         if (volume != null
                                 && volume.pool() == config.id().pool()
-                                && !map.fragments().stream()
-                                        .map(Fragment::device)
-                                        .allMatch(devices::contains)) {
+                                && map.stripes().stream()
+                                        .anyMatch(stripe ->
+                                                !stripe.fragments().stream()
+                                                                .allMatch(each ->
+                                                                        each.isMissing()
+                                                                                || devices.contains(
+                                                                                        each
+                                                                                                .device()))
+                                                        && !isRemnant(
+                                                                state, config, chunk, stripe))) {
                             throw new Violation(
                                     "E4",
                                     chunk
@@ -176,15 +211,44 @@ final class StripeInvariants {
         }
     }
 
+    /** Whether the disks that are left can supply none of a stripe's live blocks. */
+    private boolean isRemnant(ControlState state, PgConfig config, ChunkId chunk, Stripe stripe) {
+        PgId home =
+                Fragment.home(
+                        config.id(),
+                        Objects.requireNonNull(state.pools().get(config.id().pool())).striping());
+        BiPredicate<Integer, Integer> isIntact =
+                (index, row) -> {
+                    Fragment fragment = stripe.fragments().get(index);
+                    SimDisk disk = cluster.disk(fragment.device());
+                    ChunkId id = chunk.in(fragment.number());
+                    return disk != null
+                            && !disk.hasFailed()
+                            && state.nodes().containsKey(disk.node())
+                            && disk.isDurable(home, id)
+                            && !disk.damaged(home).getOrDefault(id, Set.of()).contains(row);
+                };
+        int rows = stripe.fragmentBlocks();
+        return stripe.blocksAt(position ->
+                        isIntact.test(position / rows, position % rows)
+                                || IntStream.range(0, stripe.code().width())
+                                                .filter(index ->
+                                                        isIntact.test(index, position % rows))
+                                                .count()
+                                        >= stripe.code().data())
+                .isEmpty();
+    }
+
     private List<SimDisk> disksOf(PgConfig config) {
         return config.members().values().stream()
+                .filter(member -> !stale.contains(member))
                 .map(Member::device)
                 .map(cluster::disk)
                 .filter(disk -> disk != null && !disk.hasFailed())
                 .toList();
     }
 
-    private static Map<ChunkId, StripeMap> mapsOf(SimDisk disk, PgId pg) {
+    static Map<ChunkId, StripeMap> mapsOf(SimDisk disk, PgId pg) {
         Map<ChunkId, StripeMap> maps = new TreeMap<>();
         disk.chunks(pg).stream()
                 .filter(ChunkId::isStripeMap)

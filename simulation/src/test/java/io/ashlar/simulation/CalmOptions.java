@@ -9,10 +9,10 @@ import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimNetwork;
 
 /** A cluster without latency spikes or lost commands, for tests that script their faults. */
-final class CalmOptions {
+public final class CalmOptions {
     private CalmOptions() {}
 
-    static Options of(long seed, Options.Cluster shape) {
+    public static Options of(long seed, Options.Cluster shape) {
         return Options.random(seed)
                 .on(shape)
                 .withPowerCut(false)

@@ -60,6 +60,21 @@ final class StripeMutants {
                             Scenario.MOVED_STRIPES,
                             50),
                     Mutant.of(
+                            PgRules.Rule.INVENTORY_CHECKED,
+                            "a disk that was put back to an older image counts as having its fragments",
+                            Scenario.DAMAGED_STRIPES,
+                            60),
+                    Mutant.of(
+                            PgRules.Rule.DAMAGE_RECORDED,
+                            "reads fail, and health names no volume",
+                            Scenario.DAMAGED_STRIPES,
+                            30),
+                    Mutant.of(
+                            PgRules.Rule.REMNANTS_CONFORM,
+                            "one lost block holds up a pool's rebuilds and drains for ever",
+                            Scenario.DAMAGED_STRIPES,
+                            30),
+                    Mutant.of(
                             PgRules.Rule.HEADROOM,
                             "background work fills a disk until hosts' writes are refused",
                             Scenario.COMBINED,

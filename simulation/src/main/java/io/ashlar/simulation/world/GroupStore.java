@@ -284,10 +284,17 @@ final class GroupStore {
         NavigableMap<Integer, Block> blocks =
                 java.util.Objects.requireNonNull(chunks.get(chunk), "a chunk of the list");
         int number = random.pick(List.copyOf(blocks.keySet()));
-        blocks.computeIfPresent(
-                number,
-                (_, block) -> new Block(block.data(), block.checksum(), true, block.lost()));
+        damage(chunk, number);
         return chunk + "[" + number + "]";
+    }
+
+    /** Does nothing if the block is not stored. */
+    void damage(ChunkId chunk, int number) {
+        chunks.getOrDefault(chunk, new TreeMap<>())
+                .computeIfPresent(
+                        number,
+                        (_, block) ->
+                                new Block(block.data(), block.checksum(), true, block.lost()));
     }
 
     List<ChunkId> chunksAfter(ChunkId after, int max) {

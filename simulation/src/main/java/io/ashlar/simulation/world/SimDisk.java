@@ -356,6 +356,14 @@ public final class SimDisk {
         }
     }
 
+    /** Corrupts one block of a chunk or fragment, if it is stored. */
+    public void corrupt(ChunkId chunk, int block) {
+        world.trace("disk %s: flips bits of %s[%d]", node, chunk, block);
+        sync();
+        cached.values().forEach(store -> store.damage(chunk, block));
+        durable.values().forEach(store -> store.damage(chunk, block));
+    }
+
     /** The groups that have any data on this disk. */
     public Set<PgId> groups() {
         Set<PgId> groups = new TreeSet<>();
