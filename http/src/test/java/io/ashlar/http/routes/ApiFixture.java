@@ -100,10 +100,10 @@ public class ApiFixture {
     final Set<Integer> heartbeats = new HashSet<>();
 
     final Map<Integer, List<String>> stalled = new HashMap<>();
-    final List<LocalDevice> localDevices = new ArrayList<>();
+    public final List<LocalDevice> localDevices = new ArrayList<>();
 
     /** The devices of node 1 that were replaced, with whether each may have been a last copy. */
-    final Map<DeviceId, Boolean> replaced = new HashMap<>();
+    public final Map<DeviceId, Boolean> replaced = new HashMap<>();
 
     Links links = Links.INTACT;
     Supplier<List<Schemas.Condition>> localConditions = List::of;

@@ -1,4 +1,4 @@
-package io.ashlar.http.routes;
+package io.ashlar.http.routes.layouts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.LocalDevice;
+import io.ashlar.http.routes.ApiFixture;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
 import io.ashlar.metadata.cluster.Member;

@@ -1,9 +1,10 @@
-package io.ashlar.http.routes;
+package io.ashlar.http.routes.layouts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
+import io.ashlar.http.routes.ApiFixture;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
