@@ -15,12 +15,14 @@ import io.ashlar.simulation.Options;
 import io.ashlar.simulation.world.SimDisk;
 import java.util.Collection;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Background work leaves the headroom to hosts and resumes when there is space, and full disks can
  * be freed (docs/protocol.md, "Headroom").
  */
+@Tag("long")
 final class HeadroomTest {
     private static final int DATA_BLOCKS = CHUNKS * CHUNK_BLOCKS;
 
