@@ -176,7 +176,8 @@ public final class ApplyBenchmark {
                         state.backups(),
                         state.mirrors(),
                         state.sites(),
-                        state.locks());
+                        state.locks(),
+                        state.history());
     }
 
     public static void main(String[] arguments) {

@@ -1,15 +1,20 @@
 package io.ashlar.metadata;
 
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.Generation;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.ratis.RemoteLog;
 import io.ashlar.metadata.ratis.StoredLog;
 import io.ashlar.metadata.replica.ControlReplica;
+import io.ashlar.metadata.replica.HistoryFile;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
+import io.ashlar.metadata.wire.EntryCodec;
+import io.ashlar.metadata.wire.Envelope;
 import io.ashlar.metadata.wire.SnapshotCodec;
 import io.ashlar.metadata.wire.StateExportCodec;
 import io.netty.buffer.ByteBuf;
@@ -73,13 +78,49 @@ public final class ControlPlaneRepair {
             StoredLog.End end =
                     StoredLog.replay(
                             engine(generation.getAsLong()),
-                            (index, entry) -> replica.apply(index, Unpooled.wrappedBuffer(entry)),
+                            (term, index, entry) ->
+                                    replica.apply(term, index, Unpooled.wrappedBuffer(entry)),
                             replica::load);
             return Optional.of(new StateExport(replica.state(), end.millis(), end.term()))
                     .filter(log -> log.state().isFounded());
         } catch (WireFormatException | EngineException | IllegalStateException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    /** The timeline that this node has acted on. */
+    public Timeline storedTimeline() {
+        return new HistoryFile(config.directory()).stored();
+    }
+
+    /**
+     * The last index of the stored log; empty if it is missing or damaged, which the engine
+     * reports.
+     */
+    public OptionalLong lastStoredIndex(long generation) {
+        try {
+            return OptionalLong.of(StoredLog.lastIndex(engine(generation)));
+        } catch (IOException | EngineException | IllegalStateException _) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** See {@link RemoteLog#commitIndexKnownTo}. */
+    public long commitIndexKnownTo(long generation, Collection<Voter> peers) {
+        return new RemoteLog(engine(generation)).commitIndexKnownTo(peers);
+    }
+
+    /**
+     * Has a leader commit a command.
+     *
+     * @param view that leader's
+     */
+    public void submit(long generation, Voter leader, ControlState view, Command command)
+            throws IOException {
+        ByteBuf entry = Unpooled.buffer();
+        EntryCodec.write(
+                entry, List.of(new Envelope(UUID.randomUUID(), 1, 1, view.index(), command)));
+        new RemoteLog(engine(generation)).append(leader, ByteBufUtil.getBytes(entry));
     }
 
     /** Creates the log of a new generation in the empty directory; this node is its only voter. */
@@ -125,6 +166,13 @@ public final class ControlPlaneRepair {
         } catch (WireFormatException e) {
             throw new IOException("the state of " + peer.node() + ": " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * @throws EngineException if this node runs elsewhere, as these nodes know it
+     */
+    public void refuseDuplicate(long generation, List<Voter> peers) {
+        new RemoteLog(engine(generation)).refuseDuplicate(peers);
     }
 
     /** See {@link RemoteLog#withdraw}. */

@@ -5,6 +5,7 @@ import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.rules.UpgradeRules;
 import io.ashlar.metadata.engine.ConsensusEngine;
+import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.EngineStatus;
 import io.ashlar.metadata.engine.LocalEngine;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
@@ -13,6 +14,7 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.ratis.RatisEngine;
 import io.ashlar.metadata.replica.ControlReplica;
+import io.ashlar.metadata.replica.HistoryFile;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.submission.ReadBarriers;
 import io.ashlar.metadata.submission.Submissions;
@@ -24,7 +26,9 @@ import io.ashlar.security.NodeIdentity;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +56,7 @@ public final class MetadataServer implements AutoCloseable {
 
     private final ControlReplica replica = new ControlReplica();
     private final Watchers watchers = new Watchers();
+    private final Optional<HistoryFile> history;
     private final ScheduledThreadPoolExecutor timer;
     private final ConsensusEngine engine;
     private final Submissions submissions;
@@ -82,6 +87,7 @@ public final class MetadataServer implements AutoCloseable {
     public static MetadataServer start(MetadataConfig config, long generation) {
         return new MetadataServer(
                 config.timing(),
+                Optional.of(config.directory()),
                 (machine, membership) ->
                         RatisEngine.start(config.engine(generation, membership), machine));
     }
@@ -89,12 +95,16 @@ public final class MetadataServer implements AutoCloseable {
     /** Starts a control plane that exists only in this process's memory, for a scratch cluster. */
     public static MetadataServer startLocal(NodeId leader) {
         return new MetadataServer(
-                MetadataConfig.Timing.DEFAULT, (machine, _) -> new LocalEngine(leader, machine));
+                MetadataConfig.Timing.DEFAULT,
+                Optional.empty(),
+                (machine, _) -> new LocalEngine(leader, machine));
     }
 
     private MetadataServer(
             MetadataConfig.Timing timing,
+            Optional<Path> directory,
             BiFunction<ReplicatedStateMachine, Membership, ConsensusEngine> startEngine) {
+        history = directory.map(HistoryFile::new);
         timer =
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().daemon().name("metadata-timer").factory());
@@ -253,14 +263,15 @@ public final class MetadataServer implements AutoCloseable {
         }
 
         @Override
-        public void apply(long index, ByteBuffer entry) {
+        public void apply(long term, long index, ByteBuffer entry) {
             ControlState before = replica.state();
-            unpublished.addAll(replica.apply(index, Unpooled.wrappedBuffer(entry)));
+            unpublished.addAll(replica.apply(term, index, Unpooled.wrappedBuffer(entry)));
             hasMoved |= hasMovedNode(before, replica.state());
         }
 
         @Override
         public void publish() {
+            history.ifPresent(this::record);
             watchers.publish(replica.state());
             List<ControlReplica.Done> done = unpublished;
             unpublished = new ArrayList<>();
@@ -277,6 +288,25 @@ public final class MetadataServer implements AutoCloseable {
             if (hasMoved) {
                 hasMoved = false;
                 snapshotAddresses();
+            }
+        }
+
+        /** No write is acknowledged under groups or volumes that this node could forget. */
+        @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance
+        private void record(HistoryFile file) {
+            ControlState former = watchers.state();
+            ControlState next = replica.state();
+            if (next.timeline().divergesFrom(file.stored())) {
+                throw new EngineException(
+                        "the cluster's history is not the one that this node has acted on; start it again to see what to do");
+            }
+            try {
+                file.advance(
+                        next.timeline(),
+                        next.placementGroups() != former.placementGroups()
+                                || next.volumes() != former.volumes());
+            } catch (IOException e) {
+                throw new EngineException("its history cannot be stored: " + e, e);
             }
         }
 

@@ -31,6 +31,8 @@ public record GroupStatus(
         SECONDARY,
         /** Catching up. */
         LEARNER,
+        /** Not a member, with committed writes that the group lacks; nothing overwrites them. */
+        KEPT,
         /** Neither a member nor a learner. */
         OUTSIDE
     }

@@ -242,7 +242,19 @@ public record PgRules(Set<Rule> off) {
         /** An offered fragment is kept while its stripe is being written. */
         OFFER_NOT_WRITING,
         /** A group reports a layout only when all its fragments lie within it. */
-        LAYOUT_COMPLETE
+        LAYOUT_COMPLETE,
+        /**
+         * A replica with committed entries beyond a restart point is not overwritten or deleted.
+         */
+        KEEP_NEWER,
+        /**
+         * A replica that has committed more than a primary follows only a term that its view shows.
+         */
+        KEEP_AWAITS_VIEW,
+        /** An idle replica stores its commit point. */
+        STORE_COMMIT_POINT,
+        /** A node stops if a peer has another history, unless a majority shares its own. */
+        COMPARE_HISTORIES
     }
 
     /** The production configuration. */

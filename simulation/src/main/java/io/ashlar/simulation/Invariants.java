@@ -175,6 +175,12 @@ final class Invariants implements SimDisk.Observer {
         lastEntries.keySet().removeIf(log -> log.device().equals(disk.id()));
     }
 
+    /** A disk has been put back to an earlier image. */
+    void onRestored(SimDisk disk) {
+        reloaded(disk);
+        dropped.removeIf(log -> log.device().equals(disk.id()));
+    }
+
     /** R2: at most one process would answer a read of the group at this instant. */
     void checkLeases() {
         for (PgId pg : cluster.log().newest().placementGroups().keySet()) {

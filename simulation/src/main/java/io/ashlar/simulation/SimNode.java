@@ -18,6 +18,7 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.workload.Bystander;
 import io.ashlar.simulation.workload.SimulatedOwner;
+import io.ashlar.simulation.world.NodeHistory;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimMetadata;
 import io.ashlar.simulation.world.SimProcess;
@@ -47,6 +48,7 @@ final class SimNode {
     private final SimulatedCluster cluster;
     private final NodeId id;
     private final List<SimDisk> disks = new ArrayList<>();
+    private final NodeHistory history;
     private UUID bootId;
     private long nextIncarnation;
     private Build build;
@@ -55,6 +57,7 @@ final class SimNode {
     SimNode(SimulatedCluster cluster, NodeId id, int disks) {
         this.cluster = cluster;
         this.id = id;
+        this.history = new NodeHistory(cluster.log(), cluster.network(), id);
         this.bootId = newUuid();
         this.nextIncarnation = newIncarnation();
         int format = cluster.options().operation().firstFormat();
@@ -93,6 +96,10 @@ final class SimNode {
 
     List<SimDisk> disks() {
         return disks;
+    }
+
+    NodeHistory history() {
+        return history;
     }
 
     boolean isUp() {
@@ -161,6 +168,9 @@ final class SimNode {
 
     /** Starts a new process with the working disks, of which there may be none. */
     void start() {
+        if (history.refusesStart()) {
+            return;
+        }
         NodeRecord record = record();
         SimProcess process =
                 new SimProcess(
@@ -171,6 +181,9 @@ final class SimNode {
         nextIncarnation = newIncarnation();
         cluster.world().trace("%s starts", process);
         SimMetadata metadata = cluster.log().client(process);
+        metadata.guard(
+                history::admits,
+                () -> cluster.processFailed(process, "the log has another history"));
         SimTransport transport = cluster.network().transport(process);
         List<ChunkDevice> devices = new ArrayList<>();
         for (SimDisk disk : workingDisks()) {

@@ -33,8 +33,10 @@ final class SplitAfterMoveTest {
 
     @Test
     void withoutTheRuleItIsEmpty() {
+        // Otherwise the other replica would be kept, and the group would merely stay degraded.
+        PgRules rules = PgRules.without(PgRules.Rule.SPLIT_STALE_REPLICAS, PgRules.Rule.KEEP_NEWER);
         assertThatExceptionOfType(Violation.class)
-                .isThrownBy(() -> runAll(PgRules.without(PgRules.Rule.SPLIT_STALE_REPLICAS)))
+                .isThrownBy(() -> runAll(rules))
                 .matches(violation -> violation.invariant().equals("R6"));
     }
 

@@ -11,6 +11,7 @@ import io.ashlar.metadata.backups.BackupBook;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.Compression;
+import io.ashlar.metadata.cluster.History;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.SiteBook;
@@ -85,7 +86,8 @@ final class FakeLog {
                         BackupBook.EMPTY,
                         MirrorBook.EMPTY,
                         SiteBook.EMPTY,
-                        LockBook.EMPTY));
+                        LockBook.EMPTY,
+                        History.NONE));
     }
 
     ControlState newest() {
@@ -185,7 +187,8 @@ final class FakeLog {
                         state.backups(),
                         state.mirrors(),
                         state.sites(),
-                        state.locks()));
+                        state.locks(),
+                        state.history()));
         world.nodes.values().forEach(node -> node.metadata.onAppended());
     }
 

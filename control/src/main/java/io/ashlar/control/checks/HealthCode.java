@@ -60,6 +60,8 @@ public enum HealthCode {
             CRITICAL,
             "Its Raft log grows, starts take longer, and its state exports may be unusable."),
     BACKUP_FAILED(WARNING, "A recovery from this disk would start from an older control state."),
+    NEWER_DATA_KEPT(
+            CRITICAL, "Hosts may have read old data, and what they write now continues from that."),
     VOLUME_HELD(CRITICAL, "Hosts do not see the volume."),
     RECOVERY_OPEN(
             WARNING, "No space is freed, the trash is kept, and schedules and backups pause."),

@@ -4,7 +4,9 @@ import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
 import io.ashlar.common.PrintableText;
+import io.ashlar.replication.GroupStatus;
 import io.ashlar.security.Redaction;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,6 +54,23 @@ public record LocalChecks(NodeId node) {
                                 .formatted(node.value(), notBefore),
                         "correct the node's clock; if it is right, the CA was created with a wrong one:"
                                 + " replace it with 'ashlar cluster secure --new-ca'"));
+    }
+
+    /** Reports the replicas that have committed writes which their groups lack. */
+    public List<Condition> keptReplicas(List<GroupStatus> groups) {
+        List<PgId> kept =
+                groups.stream()
+                        .filter(group -> group.role() == GroupStatus.Role.KEPT)
+                        .map(GroupStatus::pg)
+                        .sorted()
+                        .toList();
+        return kept.isEmpty()
+                ? List.of()
+                : List.of(
+                        RecoveryChecks.newerData(
+                                node,
+                                "%s placement groups lack, such as %s, because another node's disk was restored from an earlier image"
+                                        .formatted(kept.size(), kept.getFirst())));
     }
 
     public List<Condition> metadataDisk(Path directory, long freeBytes) {

@@ -330,6 +330,14 @@ class HealthCodesTest extends ApiFixture {
                             "node/1",
                             () -> LOCAL.backups(List.of("/disk: the disk is full")),
                             () -> LOCAL.backups(List.of()));
+            case NEWER_DATA_KEPT -> {
+                metadata.apply(new ClusterCommand.ReportDivergence(new NodeId(2)));
+                yield new Problem(
+                        "node/2",
+                        () ->
+                                metadata.apply(
+                                        new ClusterCommand.RegisterNode(Fixtures.node(2, 99))));
+            }
             case VOLUME_HELD -> recover("volume/db");
             case RECOVERY_OPEN -> recover("cluster");
             case BLOCKS_LOST ->

@@ -284,6 +284,16 @@ public sealed interface ClusterCommand extends Command {
         }
     }
 
+    /**
+     * A change that makes its proposer primary, with a log that no term has confirmed since the
+     * proposer's start. The end of that log becomes one of the group's {@link RestartPoints}.
+     */
+    record ResumeGroup(ReconfigureGroup change, long lastEpoch, long lastSequence)
+            implements ClusterCommand, Version4 {}
+
+    /** Records that a node has acted on another {@link History}, and does not start. */
+    record ReportDivergence(NodeId node) implements ClusterCommand, Version4 {}
+
     /** Sets a group's target replicas and preferred primary. Does not change the epoch. */
     record RetargetGroup(PgId pg, Placement expected, Placement wanted) implements ClusterCommand {}
 

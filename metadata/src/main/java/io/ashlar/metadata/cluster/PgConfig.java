@@ -23,6 +23,7 @@ import java.util.TreeSet;
  *     only under the targets under which it began, since a node that is not a target drops its
  *     replica
  * @param index the log index of the command that made this configuration
+ * @param restarts none before format version 4
  */
 public record PgConfig(
         PgId id,
@@ -33,10 +34,49 @@ public record PgConfig(
         NodeId preferred,
         SortedSet<NodeId> targets,
         long targetsIndex,
-        long index) {
+        long index,
+        RestartPoints restarts) {
     public PgConfig {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         targets = Collections.unmodifiableSortedSet(new TreeSet<>(targets));
+    }
+
+    /** A configuration without restart points. */
+    public PgConfig(
+            PgId id,
+            long epoch,
+            long primaryEpoch,
+            NodeId primary,
+            SortedMap<NodeId, Member> members,
+            NodeId preferred,
+            SortedSet<NodeId> targets,
+            long targetsIndex,
+            long index) {
+        this(
+                id,
+                epoch,
+                primaryEpoch,
+                primary,
+                members,
+                preferred,
+                targets,
+                targetsIndex,
+                index,
+                RestartPoints.NONE);
+    }
+
+    public PgConfig with(RestartPoints points) {
+        return new PgConfig(
+                id,
+                epoch,
+                primaryEpoch,
+                primary,
+                members,
+                preferred,
+                targets,
+                targetsIndex,
+                index,
+                points);
     }
 
     /** Whether this very process is a member. */
@@ -51,7 +91,8 @@ public record PgConfig(
      */
     public PgConfig afterSplit(PgId group, long at) {
         return new PgConfig(
-                group, epoch + 1, epoch + 1, primary, members, preferred, targets, at, at);
+                group, epoch + 1, epoch + 1, primary, members, preferred, targets, at, at,
+                restarts);
     }
 
     /** The planned placement. */

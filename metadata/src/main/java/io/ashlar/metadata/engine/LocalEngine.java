@@ -37,7 +37,7 @@ public final class LocalEngine implements ConsensusEngine {
     public CompletableFuture<Void> propose(byte[] entry, Duration timeout) {
         return run(() -> {
             long next = index + 1;
-            machine.apply(next, ByteBuffer.wrap(entry));
+            machine.apply(1, next, ByteBuffer.wrap(entry));
             index = next;
             machine.publish();
         });

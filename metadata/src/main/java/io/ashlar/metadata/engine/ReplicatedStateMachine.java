@@ -17,7 +17,7 @@ public interface ReplicatedStateMachine {
     /**
      * Applies a committed entry. Indexes rise, with gaps where the engine has entries of its own.
      */
-    void apply(long index, ByteBuffer entry);
+    void apply(long term, long index, ByteBuffer entry);
 
     /**
      * Makes what was applied or loaded visible to the rest of the node. Called once for all entries

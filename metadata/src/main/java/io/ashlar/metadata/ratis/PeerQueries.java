@@ -106,6 +106,12 @@ final class PeerQueries {
         }
     }
 
+    void append(Voter leader, byte[] entry) throws IOException {
+        try (RaftClient client = clientOf(leader)) {
+            succeeded(client.io().send(Message.valueOf(ByteString.copyFrom(entry))));
+        }
+    }
+
     /** Returns when the leader has committed the change. */
     void configure(Voter leader, SetConfigurationRequest.Arguments change) throws IOException {
         try (RaftClient client = clientOf(leader)) {

@@ -223,6 +223,7 @@ final class RatisStateMachine extends BaseStateMachine {
         if (entry.getIndex() > applied) {
             try {
                 machine.apply(
+                        entry.getTerm(),
                         entry.getIndex(),
                         entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
             } catch (RuntimeException | Error e) {

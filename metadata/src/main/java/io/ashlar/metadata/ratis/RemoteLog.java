@@ -83,6 +83,34 @@ public final class RemoteLog {
         return info.getRoleInfoProto().getRole() == RaftPeerRole.LEADER;
     }
 
+    /** The highest commit index that any of these nodes has heard of this one; 0 if none has. */
+    public long commitIndexKnownTo(Collection<Voter> peers) {
+        List<CompletableFuture<Optional<GroupInfoReply>>> calls =
+                peers.stream()
+                        .map(peer ->
+                                CompletableFuture.supplyAsync(
+                                                () -> queries.info(peer),
+                                                Thread::startVirtualThread)
+                                        .completeOnTimeout(
+                                                Optional.empty(),
+                                                ANSWER_MILLIS_MAX,
+                                                TimeUnit.MILLISECONDS))
+                        .toList();
+        return calls.stream()
+                .flatMap(call -> call.join().stream())
+                .flatMap(info -> info.getCommitInfos().stream())
+                .filter(commit ->
+                        commit.getServer().getId().equals(Peers.id(config.node()).toByteString()))
+                .mapToLong(commit -> commit.getCommitIndex())
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns when the leader has committed the entry. */
+    public void append(Voter leader, byte[] entry) throws IOException {
+        queries.append(leader, entry);
+    }
+
     /** A node's {@link io.ashlar.metadata.engine.ReplicatedStateMachine#view}. */
     public byte[] viewOf(Voter peer) throws IOException {
         return queries.view(peer);
@@ -97,7 +125,7 @@ public final class RemoteLog {
      * @throws io.ashlar.metadata.engine.EngineException if this node runs elsewhere
      */
     public List<Voter> withdraw(Voter leader) throws IOException {
-        DuplicateCheck.run(config, queries, List.of(leader));
+        refuseDuplicate(List.of(leader));
         RaftConfigurationProto conf =
                 queries.info(leader)
                         .filter(RemoteLog::leads)
@@ -121,6 +149,13 @@ public final class RemoteLog {
                         Peers.fromRatis(others(voters)).stream()
                                 .filter(voter -> !voter.node().equals(leader.node())))
                 .toList();
+    }
+
+    /**
+     * @throws io.ashlar.metadata.engine.EngineException if this node runs elsewhere
+     */
+    public void refuseDuplicate(List<Voter> peers) {
+        DuplicateCheck.run(config, queries, peers);
     }
 
     private List<RaftPeer> others(List<RaftPeer> peers) {

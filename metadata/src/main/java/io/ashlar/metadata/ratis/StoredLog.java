@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -43,6 +42,11 @@ public final class StoredLog {
      */
     public record End(long term, long millis) {}
 
+    /** Receives the entries of a log. */
+    public interface Entries {
+        void accept(long term, long index, ByteBuffer entry);
+    }
+
     /** The id of the log that a directory holds; empty if it has no readable identity. */
     public static Optional<UUID> idOf(Path directory) {
         return RaftDirectory.identityOf(directory).map(Identity::clusterId);
@@ -53,20 +57,13 @@ public final class StoredLog {
      *
      * @throws IOException if the log is damaged or has a gap
      */
-    public static End replay(
-            EngineConfig config, BiConsumer<Long, ByteBuffer> entries, Consumer<byte[]> snapshot)
+    public static End replay(EngineConfig config, Entries entries, Consumer<byte[]> snapshot)
             throws IOException {
         RaftDirectory directory = new RaftDirectory(config);
         LogTail.repair(directory.current());
         TermIndex last = TermIndex.valueOf(0, -1);
         long millis = 0;
-        Optional<Path> newest =
-                list(directory.group().resolve("sm")).stream()
-                        .filter(file ->
-                                SimpleStateMachineStorage.SNAPSHOT_REGEX
-                                        .matcher(file.getFileName().toString())
-                                        .matches())
-                        .max(Comparator.comparing(StoredLog::positionOf));
+        Optional<Path> newest = newestSnapshot(directory);
         if (newest.isPresent()) {
             snapshot.accept(Files.readAllBytes(newest.get()));
             last = positionOf(newest.get());
@@ -87,6 +84,7 @@ public final class StoredLog {
                 }
                 if (entry.hasStateMachineLogEntry()) {
                     entries.accept(
+                            entry.getTerm(),
                             entry.getIndex(),
                             entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
                 }
@@ -95,6 +93,34 @@ public final class StoredLog {
             millis = Files.getLastModifiedTime(segment.getPath()).toMillis();
         }
         return new End(last.getTerm(), millis);
+    }
+
+    /**
+     * The index of the last entry or snapshot; -1 if there is neither.
+     *
+     * @throws IOException if the log is damaged
+     */
+    public static long lastIndex(EngineConfig config) throws IOException {
+        RaftDirectory directory = new RaftDirectory(config);
+        LogTail.repair(directory.current());
+        long snapshot =
+                newestSnapshot(directory).map(file -> positionOf(file).getIndex()).orElse(-1L);
+        for (LogSegmentPath segment : segments(directory.current()).reversed()) {
+            List<LogEntryProto> entries = read(segment);
+            if (!entries.isEmpty()) {
+                return Math.max(snapshot, entries.getLast().getIndex());
+            }
+        }
+        return snapshot;
+    }
+
+    private static Optional<Path> newestSnapshot(RaftDirectory directory) throws IOException {
+        return list(directory.group().resolve("sm")).stream()
+                .filter(file ->
+                        SimpleStateMachineStorage.SNAPSHOT_REGEX
+                                .matcher(file.getFileName().toString())
+                                .matches())
+                .max(Comparator.comparing(StoredLog::positionOf));
     }
 
     private static TermIndex positionOf(Path snapshot) {

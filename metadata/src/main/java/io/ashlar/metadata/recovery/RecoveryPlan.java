@@ -14,6 +14,8 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
+import io.ashlar.metadata.cluster.RestartPoints;
+import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
@@ -120,6 +122,7 @@ public final class RecoveryPlan {
         beginSeries(nowMillis);
         conclude();
         old.mirrors().all().values().forEach(this::checkMirror);
+        state = state.inTerm(Timeline.Segment.RECOVERY, () -> generation);
     }
 
     /** The survey of a reinstalled node has no state, and says nothing about what came later. */
@@ -253,7 +256,17 @@ public final class RecoveryPlan {
                 group.preferred(),
                 group.targets(),
                 state.index(),
-                state.index());
+                state.index(),
+                restartPoints(group, choice));
+    }
+
+    /** The points stay for replicas that were not surveyed. */
+    private RestartPoints restartPoints(PgConfig group, ReplicaChoice choice) {
+        return old.versions().active() < Timeline.FORMAT_VERSION
+                ? group.restarts()
+                : group.restarts()
+                        .continuing(choice.replica().epoch(), choice.replica().sequence())
+                        .since(epoch);
     }
 
     private void recoverVolumes(long nowMillis) {

@@ -42,6 +42,18 @@ record ReplicaChoice(List<Found> members, Position position, boolean isInSync) {
      */
     static ReplicaChoice of(
             PgConfig group, List<Found> found, List<NodeRecord> nodes, Recovery former) {
+        List<Found> kept =
+                found.stream()
+                        .filter(each ->
+                                group.restarts()
+                                        .exceededBy(each.replica.epoch(), each.replica.committed())
+                                        .isPresent())
+                        .toList();
+        if (!kept.isEmpty()) {
+            // Two histories cannot be merged. The operator has chosen one by surveying these.
+            ReplicaChoice own = of(group, kept, nodes);
+            return new ReplicaChoice(own.members, own.position, false);
+        }
         List<Found> related =
                 found.stream().filter(each -> !former.lacksWritesOf(each.replica)).toList();
         if (related.size() == found.size()) {

@@ -57,7 +57,8 @@ public final class StoredSplits {
                                 parent.preferred(),
                                 parent.targets(),
                                 parent.targetsIndex(),
-                                parent.index()));
+                                parent.index(),
+                                parent.restarts()));
             }
         }
         int version = Math.max(state.versions().active(), FORMAT_VERSION);

@@ -11,6 +11,7 @@ import io.ashlar.metadata.wire.Envelope;
 import io.ashlar.metadata.wire.SnapshotCodec;
 import io.ashlar.metadata.wire.SnapshotCodec.Snapshot;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,21 @@ public final class ControlReplica {
             done.add(new Done(envelope.client(), envelope.sequence(), outcome));
         }
         checkSupported(state);
+        return done;
+    }
+
+    /** Like {@link #apply(long, ByteBuf)}, for an entry of a Raft term. */
+    public List<Done> apply(long term, long index, ByteBuf entry) {
+        ByteBuf whole = entry.duplicate();
+        List<Done> done = apply(index, entry);
+        if (state.index() == index) { // otherwise it had only repeated commands
+            state =
+                    state.inTerm(
+                            term,
+                            () ->
+                                    UUID.nameUUIDFromBytes(ByteBufUtil.getBytes(whole))
+                                            .getMostSignificantBits());
+        }
         return done;
     }
 

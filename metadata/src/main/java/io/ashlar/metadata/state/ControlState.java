@@ -9,10 +9,12 @@ import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.access.Administration;
 import io.ashlar.metadata.backups.BackupBook;
 import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.History;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.SiteBook;
+import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.hosts.HostGroup;
 import io.ashlar.metadata.hosts.HostRecord;
@@ -46,6 +48,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -76,6 +79,7 @@ import java.util.stream.Collectors;
  * @param backups repositories, policies, and the external bases of volumes
  * @param mirrors and their peers
  * @param sites the preferred site, and those of hosts
+ * @param history identifies the commands that led to this state
  */
 public record ControlState(
         long index,
@@ -104,7 +108,8 @@ public record ControlState(
         BackupBook backups,
         MirrorBook mirrors,
         SiteBook sites,
-        LockBook locks)
+        LockBook locks,
+        History history)
         implements VolumeLookup {
     private static final UUID NO_CLUSTER = new UUID(0, 0);
     private static final ControlState INITIAL =
@@ -135,7 +140,8 @@ public record ControlState(
                     BackupBook.EMPTY,
                     MirrorBook.EMPTY,
                     SiteBook.EMPTY,
-                    LockBook.EMPTY);
+                    LockBook.EMPTY,
+                    History.NONE);
 
     public ControlState {
         volumes = VolumeTable.of(volumes);
@@ -301,6 +307,7 @@ public record ControlState(
         next.nodes = Collections.unmodifiableSortedMap(left);
         next.access = access.withoutNode(node);
         next.versions = versions.withoutNode(node);
+        next.history = history.withDiverged(node, false);
         return next.done();
     }
 
@@ -335,6 +342,35 @@ public record ControlState(
         Draft next = new Draft(this);
         next.placementGroups = SortedMaps.with(placementGroups, group.id(), group);
         return next.done();
+    }
+
+    public ControlState withGroups(Collection<PgConfig> changed) {
+        TreeMap<PgId, PgConfig> all = new TreeMap<>(placementGroups);
+        changed.forEach(group -> all.put(group.id(), group));
+        Draft next = new Draft(this);
+        next.placementGroups = Collections.unmodifiableSortedMap(all);
+        return next.done();
+    }
+
+    public Timeline timeline() {
+        return new Timeline(history.segments(), index);
+    }
+
+    public ControlState withHistory(History other) {
+        Draft next = new Draft(this);
+        next.history = other;
+        return next.done();
+    }
+
+    /**
+     * Records the Raft term of the last command, from format version 4 on.
+     *
+     * @param hash of that command's log entry
+     */
+    public ControlState inTerm(long term, LongSupplier hash) {
+        return versions.active() < Timeline.FORMAT_VERSION || history.isIn(term)
+                ? this
+                : withHistory(history.beginning(term, index, hash.getAsLong()));
     }
 
     public ControlState withVolume(VolumeRecord volume) {
@@ -608,6 +644,7 @@ public record ControlState(
         MirrorBook mirrors;
         SiteBook sites;
         LockBook locks;
+        History history;
 
         Draft(ControlState from) {
             index = from.index;
@@ -637,6 +674,7 @@ public record ControlState(
             mirrors = from.mirrors;
             sites = from.sites;
             locks = from.locks;
+            history = from.history;
         }
 
         ControlState done() {
@@ -667,7 +705,8 @@ public record ControlState(
                     backups,
                     mirrors,
                     sites,
-                    locks);
+                    locks,
+                    history);
         }
     }
 

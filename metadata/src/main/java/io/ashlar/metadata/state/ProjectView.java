@@ -5,6 +5,7 @@ import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.access.Administration;
 import io.ashlar.metadata.access.AuditEntry;
 import io.ashlar.metadata.backups.BackupBook;
+import io.ashlar.metadata.cluster.History;
 import io.ashlar.metadata.cluster.SiteBook;
 import io.ashlar.metadata.hosts.HostGroup;
 import io.ashlar.metadata.hosts.Mapping;
@@ -133,7 +134,8 @@ public final class ProjectView {
                         ofOwnVolumes(state.locks().snapshots()),
                         ofOwnVolumes(state.locks().trash()),
                         List.of(),
-                        List.of()));
+                        List.of()),
+                History.NONE);
     }
 
     private SortedMap<String, SortedMap<Integer, Mapping>> mappings() {

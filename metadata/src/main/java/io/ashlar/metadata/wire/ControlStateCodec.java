@@ -13,6 +13,7 @@ import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.access.Administration;
 import io.ashlar.metadata.backups.BackupBook;
 import io.ashlar.metadata.cluster.ClusterSettings;
+import io.ashlar.metadata.cluster.History;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -278,7 +279,8 @@ public final class ControlStateCodec {
                 BackupBook.EMPTY,
                 MirrorBook.EMPTY,
                 SiteBook.EMPTY,
-                LockBook.EMPTY);
+                LockBook.EMPTY,
+                History.NONE);
     }
 
     private static void readReservations(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {

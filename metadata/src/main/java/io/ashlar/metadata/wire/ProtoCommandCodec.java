@@ -109,7 +109,7 @@ public final class ProtoCommandCodec {
             case ClusterCommand.NoteScrubs(var primary, var marks) ->
                     message.getNoteScrubsBuilder()
                             .setPrimary(primary.value())
-                            .addAllMarks(ProtoScrubCodec.toMessages(marks));
+                            .addAllMarks(ProtoGroupCodec.toMessages(marks));
             case BackupCommand.SetBackupRepository c ->
                     message.setSetBackupRepository(ProtoBackupCodec.toMessage(c));
             case BackupCommand.DeleteBackupRepository(var name) ->
@@ -167,6 +167,10 @@ public final class ProtoCommandCodec {
                     message.setPrioritizeVolume(ProtoVolumeCodec.toMessage(volume, priority));
             case ClusterCommand.SetPoolLatency(int pool, long micros) ->
                     message.getSetPoolLatencyBuilder().setPool(pool).setMicros(micros);
+            case ClusterCommand.ResumeGroup c ->
+                    message.setResumeGroup(ProtoGroupCodec.toMessage(c));
+            case ClusterCommand.ReportDivergence(var node) ->
+                    message.setReportDivergence(node.value());
             case ClusterCommand.PreferSite(var site) -> message.setPreferSite(site);
             case LockCommand c -> ProtoLockCodec.write(message, c);
             case SnapshotCommand.SetSchedule c ->
@@ -253,7 +257,7 @@ public final class ProtoCommandCodec {
             case NOTE_SCRUBS ->
                     new ClusterCommand.NoteScrubs(
                             new NodeId(message.getNoteScrubs().getPrimary()),
-                            ProtoScrubCodec.read(message.getNoteScrubs().getMarksList()));
+                            ProtoGroupCodec.read(message.getNoteScrubs().getMarksList()));
             case DRAIN_DEVICE -> ProtoDeviceCodec.read(message.getDrainDevice());
             case SET_BACKUP_REPOSITORY -> ProtoBackupCodec.read(message.getSetBackupRepository());
             case DELETE_BACKUP_REPOSITORY ->
@@ -299,6 +303,9 @@ public final class ProtoCommandCodec {
                     new ClusterCommand.SetPoolLatency(
                             message.getSetPoolLatency().getPool(),
                             message.getSetPoolLatency().getMicros());
+            case RESUME_GROUP -> ProtoGroupCodec.read(message.getResumeGroup());
+            case REPORT_DIVERGENCE ->
+                    new ClusterCommand.ReportDivergence(new NodeId(message.getReportDivergence()));
             case PREFER_SITE -> new ClusterCommand.PreferSite(message.getPreferSite());
             case LOCK_SNAPSHOT,
                     TAKE_LOCKED,

@@ -1,17 +1,21 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.common.NodeId;
 import io.ashlar.common.Striping;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.access.Access;
 import io.ashlar.metadata.access.Administration;
 import io.ashlar.metadata.access.ApiToken;
+import io.ashlar.metadata.cluster.History;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.health.EventLog;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The section of a snapshot with what {@link io.ashlar.metadata.wire.ControlStateCodec}'s fixed
@@ -45,7 +49,7 @@ public final class ProtoStateCodec {
         }
         message.addAllEvents(
                 ProtoEventCodec.toMessages(state.administration().eventLog().events()));
-        message.addAllScrubs(ProtoScrubCodec.toMessages(state.jobs().scrubs()));
+        message.addAllScrubs(ProtoGroupCodec.toMessages(state.jobs().scrubs()));
         message.addAllDrainingDevices(ProtoDeviceCodec.drainingDevices(state));
         message.addAllRdmaPortals(ProtoDeviceCodec.rdmaPortals(state));
         message.addAllVolumeExtras(ProtoVolumeCodec.extras(state));
@@ -59,6 +63,8 @@ public final class ProtoStateCodec {
         ProtoLayoutCodec.write(message, state);
         ProtoVolumeCodec.writePriorities(message, state.qos());
         ProtoLockCodec.write(message, state);
+        ProtoGroupCodec.write(message, state);
+        write(message, state.history());
         ProtoEventCodec.write(message, state);
         if (state.access().sso().isPresent()) {
             message.setSso(ProtoSsoCodec.toMessage(state.access().sso()));
@@ -88,16 +94,38 @@ public final class ProtoStateCodec {
         }
         state =
                 state.withJobs(
-                        state.jobs().withScrubs(ProtoScrubCodec.read(message.getScrubsList())));
+                        state.jobs().withScrubs(ProtoGroupCodec.read(message.getScrubsList())));
         state = ProtoVolumeCodec.withExtras(state, message.getVolumeExtrasList());
         state = ProtoDeviceCodec.withDrainingDevices(state, message.getDrainingDevicesList());
         state = ProtoDeviceCodec.withRdmaPortals(state, message.getRdmaPortalsList());
         state = ProtoLayoutCodec.read(message, state);
+        state = ProtoGroupCodec.read(message, state).withHistory(history(message));
         state = state.withQos(ProtoVolumeCodec.withPriorities(state.qos(), message));
         state = ProtoEventCodec.read(message, ProtoLockCodec.read(message, state));
         state = state.withAccess(state.access().withSso(ProtoSsoCodec.read(message.getSso())));
         state = ProtoInventoryCodec.read(message, state);
         return ProtoCodingCodec.withCodings(state, message.getPoolCodingsList());
+    }
+
+    private static void write(Proto.State.Builder message, History history) {
+        for (Timeline.Segment segment : history.segments()) {
+            message.addSegmentsBuilder()
+                    .setTerm(segment.term())
+                    .setStart(segment.start())
+                    .setId(segment.id());
+        }
+        history.diverged().forEach(node -> message.addDivergedNodes(node.value()));
+    }
+
+    private static History history(Proto.State message) {
+        TreeSet<NodeId> diverged = new TreeSet<>();
+        message.getDivergedNodesList().forEach(node -> diverged.add(new NodeId(node)));
+        return new History(
+                message.getSegmentsList().stream()
+                        .map(each ->
+                                new Timeline.Segment(each.getTerm(), each.getStart(), each.getId()))
+                        .toList(),
+                diverged);
     }
 
     private static Pool changed(ControlState state, Proto.PoolChanges changes) {

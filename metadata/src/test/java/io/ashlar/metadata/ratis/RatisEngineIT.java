@@ -211,7 +211,7 @@ class RatisEngineIT {
         }
 
         @Override
-        public void apply(long index, ByteBuffer entry) {
+        public void apply(long term, long index, ByteBuffer entry) {
             String word = StandardCharsets.UTF_8.decode(entry).toString();
             if (word.equals("bomb")) {
                 throw new WireFormatException("bomb");

@@ -226,7 +226,7 @@ class ReceivedSnapshotsTest {
         public void check(ByteBuffer entry) {}
 
         @Override
-        public void apply(long index, ByteBuffer entry) {}
+        public void apply(long term, long index, ByteBuffer entry) {}
 
         @Override
         public byte[] save() {

@@ -12,6 +12,7 @@ import io.ashlar.metadata.backups.BackupStatus;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
 import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.RestartPoints;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.mirrors.Mirror;
@@ -184,6 +185,22 @@ class RecoveryPlanTest {
         RecoveryPlan plan = plan(survey(1, deposed), survey(2, replica(2, GROUP, epoch + 2, 20)));
         assertThat(members(plan)).isEqualTo(Fixture.nodes(2));
         assertThat(plan.groupsWithLoss()).isEmpty();
+    }
+
+    @Test
+    void aKeptReplicaIsNotOutrankedByLaterEpochs() {
+        RestartPoints restarts = RestartPoints.NONE.with(epoch + 1, 10, true);
+        ControlState state = cluster.state().withGroup(cluster.group().with(restarts));
+        Survey restored = survey(1, replica(1, GROUP, epoch + 1, 50));
+
+        RecoveryPlan with = plan(state, false, restored, survey(2, replica(2, GROUP, epoch, 20)));
+        RecoveryPlan without = plan(state, false, restored);
+
+        assertThat(members(with)).isEqualTo(Fixture.nodes(2));
+        assertThat(with.groupsWithLoss()).containsExactly(GROUP);
+        assertThat(with.state().placementGroups().get(GROUP).restarts().points()).isEmpty();
+        assertThat(without.state().placementGroups().get(GROUP).restarts().points())
+                .isEqualTo(restarts.points());
     }
 
     @Test

@@ -242,6 +242,18 @@ class ProtoCodecTest {
                             new TreeMap<>(Map.of(Fixture.device(2, 0), 4L))),
                     new ClusterCommand.DiscardNode(new NodeId(2)));
 
+    private static final List<Command> HISTORY_SAMPLES =
+            List.of(
+                    new ClusterCommand.ResumeGroup(
+                            new ClusterCommand.ReconfigureGroup(
+                                    new PgId(1, 0),
+                                    1,
+                                    Fixture.process(2, 20),
+                                    new ClusterCommand.ReconfigureGroup.Change.Petition()),
+                            1,
+                            9),
+                    new ClusterCommand.ReportDivergence(new NodeId(2)));
+
     private static final List<Command> SAMPLES =
             Stream.<Command>concat(
                             Stream.concat(OWN_SAMPLES.stream(), MirrorSamples.commands()),
@@ -249,7 +261,8 @@ class ProtoCodecTest {
                                             CODING_SAMPLES,
                                             LAYOUT_SAMPLES,
                                             LOCK_SAMPLES,
-                                            INVENTORY_SAMPLES)
+                                            INVENTORY_SAMPLES,
+                                            HISTORY_SAMPLES)
                                     .flatMap(List::stream))
                     .toList();
 

@@ -35,12 +35,14 @@ import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.metadata.cluster.FragmentInventory;
 import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.cluster.GroupDamage;
+import io.ashlar.metadata.cluster.History;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.metadata.cluster.PoolDamage;
 import io.ashlar.metadata.cluster.PoolLayout;
+import io.ashlar.metadata.cluster.RestartPoints;
 import io.ashlar.metadata.cluster.ScrubMark;
 import io.ashlar.metadata.cluster.SiteBook;
 import io.ashlar.metadata.health.ClusterEvent;
@@ -548,6 +550,14 @@ final class SnapshotHistory {
                         coded.with(inventory)
                                 .with(PoolDamage.NONE.with(new PgId(coded.id(), 0), DAMAGE)),
                         List.of());
+        state =
+                state.withGroup(
+                        groups.iterator()
+                                .next()
+                                .with(RestartPoints.NONE.since(2).with(5, 70, true)));
+        state =
+                state.withHistory(
+                        History.NONE.beginning(3, 20, -7).withDiverged(new NodeId(2), true));
         return new Snapshot(state, snapshot.sessions());
     }
 

@@ -6,6 +6,7 @@ import io.ashlar.common.Clock;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Reason;
+import io.ashlar.common.files.DurableFile;
 import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.MetadataConfig;
@@ -45,6 +46,9 @@ public final class ControlPlaneStart {
      */
     private static final String DISCARD = "discard-newer-data";
 
+    /** In the rejoin marker: the node has found its Raft log to be an earlier image. */
+    private static final String WENT_BACK = "went-back";
+
     private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneStart.class);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -53,6 +57,7 @@ public final class ControlPlaneStart {
     private final List<ChunkDevice> devices;
     private final ControlPlaneRepair repair;
     private final GenerationGuard guard;
+    private final HistoryCheck history;
     private final Set<Voter> peers = new LinkedHashSet<>();
 
     /** The newest export on this node's data disks, or the initial state. */
@@ -71,10 +76,11 @@ public final class ControlPlaneStart {
             Clock clock, NodeConfiguration node, MetadataConfig config, List<ChunkDevice> devices) {
         ControlPlaneStart start = new ControlPlaneStart(node, config, devices);
         try {
+            if (!Files.exists(start.files.rejoinMarker())) {
+                start.resume();
+            }
             if (Files.exists(start.files.rejoinMarker())) {
                 start.rejoin(clock);
-            } else {
-                start.resume();
             }
         } catch (IOException e) {
             throw start.files.failure(e);
@@ -102,9 +108,11 @@ public final class ControlPlaneStart {
                 .forEach(each -> peers.add(new Voter(each.id(), each.addresses().raft())));
         peers.removeIf(peer -> peer.node().equals(config.node()));
         this.guard = new GenerationGuard(files, repair, peers);
+        this.history = new HistoryCheck(config.node(), repair, known);
     }
 
-    private void resume() {
+    /** Writes the rejoin marker if the Raft log has gone back in time. */
+    private void resume() throws IOException {
         guard.checkMarker();
         OptionalLong stored = repair.storedGeneration();
         if (stored.isEmpty() && hasExport && config.bootstrap() && isVoter()) {
@@ -124,12 +132,20 @@ public final class ControlPlaneStart {
         }
         generation = stored.orElse(exportGeneration);
         guard.check(generation, answers);
+        List<Voter> running = answers.getOrDefault(generation, List.of());
+        history.checkPeers(generation, running);
+        if (stored.isPresent() && history.hasGoneBack(generation, running)) {
+            repair.refuseDuplicate(generation, running);
+            DurableFile.write(
+                    files.rejoinMarker(),
+                    WENT_BACK.getBytes(StandardCharsets.US_ASCII),
+                    DurableFile.PRIVATE);
+        }
     }
 
     private void rejoin(Clock clock) throws IOException {
-        boolean mayDiscard =
-                Files.readString(files.rejoinMarker(), StandardCharsets.ISO_8859_1)
-                        .contains(DISCARD);
+        String marker = Files.readString(files.rejoinMarker(), StandardCharsets.ISO_8859_1);
+        boolean mayDiscard = marker.contains(DISCARD);
         long deadline = clock.nanos() + LEADER_TIMEOUT.toNanos();
         while (true) {
             try {
@@ -141,8 +157,10 @@ public final class ControlPlaneStart {
                             "this node cannot rejoin: "
                                     + e.getMessage()
                                     + "; start a majority of the voters. If they are lost, see 'ashlar recovery start --help'."
-                                    + " To start without rejoining, delete "
-                                    + files.rejoinMarker(),
+                                    + (marker.contains(WENT_BACK)
+                                            ? " Its Raft log was restored from an earlier image, so it must not vote before it has caught up"
+                                            : " To start without rejoining, delete "
+                                                    + files.rejoinMarker()),
                             e);
                 }
                 LockSupport.parkNanos(RETRY.toNanos());
@@ -173,16 +191,29 @@ public final class ControlPlaneStart {
         Voter leader =
                 repair.leader(generation, newest.getValue())
                         .orElseThrow(() -> new IOException("the cluster has no leader"));
-        if (generation > 0 && !mayDiscard) {
-            refuseNewerData(repair.stateOf(generation, leader));
+        if (!mayDiscard && (generation > 0 || history.hasHistory())) {
+            ControlState state = repair.stateOf(generation, leader);
+            if (generation > 0) {
+                refuseNewerData(state);
+            }
+            history.check(generation, leader, state);
         }
         List<Voter> voters = repair.withdraw(generation, leader);
-        if (generation > 0) {
+        if (generation > 0 || mayDiscard) {
             // Asked again: a leader that has changed its configuration has applied its whole log.
-            ControlState state = repair.stateOf(generation, leader);
-            devices.forEach(device -> new StoredReplicas(device).adopt(state));
+            adopt(repair.stateOf(generation, leader), mayDiscard);
         }
         return voters;
+    }
+
+    private void adopt(ControlState state, boolean mayDiscard) {
+        for (ChunkDevice device : devices) {
+            StoredReplicas replicas = new StoredReplicas(device);
+            if (mayDiscard) {
+                replicas.discardNewer(state, history.divergesFrom(state));
+            }
+            replicas.adopt(state);
+        }
     }
 
     /** Refuses a rejoin whose catch-up would overwrite newer data. */

@@ -17,7 +17,10 @@ public record MetadataFiles(Path directory) {
         return directory.resolve("raft");
     }
 
-    /** Written by {@code ashlar node rejoin}; deleted when the node has registered. */
+    /**
+     * Written by {@code ashlar node rejoin}, or by a node that went back in time; deleted when the
+     * node has registered.
+     */
     Path rejoinMarker() {
         return directory.resolve("rejoin");
     }

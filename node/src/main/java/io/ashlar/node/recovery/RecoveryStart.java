@@ -9,6 +9,7 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.recovery.RecoveryPlan;
+import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
@@ -54,6 +55,7 @@ public record RecoveryStart(
                         .orElseThrow(() ->
                                 OperatorException.start(
                                         "there is neither a Raft log nor a state export; add a file from 'ashlar recovery backup' with --backup, or other nodes with --survey"));
+        refuseOtherHistories(lineage.saved(), all);
         RecoveryPlan plan = new RecoveryPlan(lineage, WallClock.system().millis());
         refuseRunningNodes(plan.state(), own.node().id());
         out.accept(RecoveryReport.of(lineage, plan));
@@ -100,6 +102,25 @@ public record RecoveryStart(
             all.add(survey);
         }
         return all;
+    }
+
+    /** The same epochs and ids mean different things in two histories, so no plan can mix them. */
+    private static void refuseOtherHistories(SavedState saved, List<Survey> surveys) {
+        for (Survey survey : surveys) {
+            if (survey.export()
+                    .filter(export -> export.generation() == saved.export().generation())
+                    .filter(export ->
+                            export.state().timeline().divergesFrom(saved.state().timeline()))
+                    .isPresent()) {
+                throw OperatorException.start(
+                        "node "
+                                + survey.node().id().value()
+                                + " has another history than "
+                                + saved.origin()
+                                + ", because a voter was restored from an earlier image; run this on a node of the side"
+                                + " to keep, without the surveys of the other side");
+            }
+        }
     }
 
     private static StateExport readExport(Path file, UUID cluster) {

@@ -138,7 +138,13 @@ public final class StoppedNode implements AutoCloseable {
 
     private Optional<StateExport> log() {
         try {
-            return repair(files.raft()).readLog();
+            ControlPlaneRepair repair = repair(files.raft());
+            Optional<StateExport> log = repair.readLog();
+            if (log.isPresent()
+                    && log.get().state().timeline().divergesFrom(repair.storedTimeline())) {
+                throw new IOException("a leader of another history has overwritten it");
+            }
+            return log;
         } catch (IOException e) {
             warnings.accept("the Raft log in " + files.raft() + " is left out: " + e.getMessage());
             return Optional.empty();

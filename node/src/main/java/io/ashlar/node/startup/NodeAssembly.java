@@ -307,6 +307,7 @@ public final class NodeAssembly implements AutoCloseable {
                         .warmUp(groups.joinDelay().isDelaying(), configuration.warmUp()));
         groups.start();
         opened("groups", groups::stop);
+        health.add(() -> new LocalChecks(self.node()).keptReplicas(groups.groups()));
         opened("latencies", groups.latencies().start(() -> sentBytes(transport))::run);
         health.add(() -> SlowChecks.of(groups.latencies().slowness().components()));
         run(

@@ -77,6 +77,11 @@ public final class PlacementGroup {
     private final ReplicaRemoval removal;
     private final Resignation resignation;
     private final LocalReads localReads;
+    private final KeptReplica kept;
+
+    /** A request for a promise that waits for the view to show its term. */
+    private @Nullable Runnable deferredPromise;
+
     private long configSinceNanos;
     private long joinedNanos;
     private final ScrubRecord scrubRecord;
@@ -119,6 +124,7 @@ public final class PlacementGroup {
         this.removal = new ReplicaRemoval(context, environment, shard, replica, follower, location);
         this.resignation = new Resignation(id, environment, replica);
         this.localReads = new LocalReads(context, environment, replica, follower);
+        this.kept = new KeptReplica(context, environment.rules(), replica);
         this.scrubRecord =
                 new ScrubRecord(
                         id,
@@ -160,6 +166,8 @@ public final class PlacementGroup {
             role = GroupStatus.Role.LEARNER;
         } else if (config != null && config.isMember(environment.self())) {
             role = GroupStatus.Role.SECONDARY;
+        } else if (kept.isKept(config)) {
+            role = GroupStatus.Role.KEPT;
         } else {
             role = GroupStatus.Role.OUTSIDE;
         }
@@ -291,6 +299,11 @@ public final class PlacementGroup {
         if (primary != null) {
             primary.onView(former);
         }
+        Runnable deferred = deferredPromise;
+        deferredPromise = null;
+        if (deferred != null && config != null) {
+            deferred.run();
+        }
     }
 
     /**
@@ -399,7 +412,8 @@ public final class PlacementGroup {
                 java.util.Objects.requireNonNull(config).epoch(),
                 against,
                 (context.mayCache() || !replica.isFsynced())
-                        && environment.rules().has(Rule.SHRINK_FORCES));
+                        && environment.rules().has(Rule.SHRINK_FORCES),
+                primary == null && kept.isAsLoaded());
     }
 
     // ---- timers
@@ -445,6 +459,7 @@ public final class PlacementGroup {
             return;
         }
         proposals.onTick(now);
+        kept.onTick(now);
         if (!resignation.isInProgress()) {
             replica.device()
                     .failure()
@@ -463,6 +478,11 @@ public final class PlacementGroup {
             if (change != null) {
                 propose(change, null);
             }
+        } else if (current.isMember(environment.self()) && kept.isKept(current)) {
+            // The primary lacks this member's promise, so it has served nothing and has no lease.
+            if (proposals.isEmpty()) {
+                propose(new Change.Petition(), null);
+            }
         } else if (current.isMember(environment.self())) {
             takeOverIfUnresponsive(current);
         } else if (context.isRegistered(environment.self())) {
@@ -471,6 +491,8 @@ public final class PlacementGroup {
                 claimPrimaryIfDown(current, now);
             } else if (environment.handOvers().isAt(ShutdownStage.LEAVING_GROUPS)) {
                 // graceful shutdown is in progress
+            } else if (kept.isKept(current)) {
+                // only an operator decides which side to keep
             } else if (current.targets().contains(environment.self().node())) {
                 join(current, now);
             } else {
@@ -636,7 +658,7 @@ public final class PlacementGroup {
         }
         switch (message) {
             case GroupMessage.Prepare prepare -> {
-                if (acceptsEpoch(prepare.epoch(), prepare.primaryEpoch())) {
+                if (acceptsEpoch(prepare.epoch(), prepare.primaryEpoch()) && !proposals.resumes()) {
                     follower.onPrepare(from, prepare);
                 }
             }
@@ -651,7 +673,9 @@ public final class PlacementGroup {
             case ForwardMessage.DataMissing missing ->
                     withPrimary(active -> active.onDataMissing(from, missing));
             case GroupMessage.ReconcileRequest request -> {
-                if (acceptsEpoch(request.epoch(), -1)) {
+                if (defers(request)) {
+                    deferredPromise = () -> onMessage(from, request);
+                } else if (!kept.isKept(config) && acceptsEpoch(request.epoch(), -1)) {
                     follower.onReconcileRequest(from, request);
                 }
             }
@@ -662,7 +686,10 @@ public final class PlacementGroup {
             }
             case GroupMessage.LearnStart start -> {
                 // During a move, this answers a join from before the last promotion.
-                if (acceptsEpoch(start.epoch(), start.primaryEpoch()) && !location.isMoving()) {
+                if (acceptsEpoch(start.epoch(), start.primaryEpoch())
+                        && !location.isMoving()
+                        && !kept.awaitsView(config, start.primaryEpoch(), start.match())
+                        && !kept.isKept(config)) {
                     removal.markInUse();
                     follower.onLearnStart(from, start);
                 }
@@ -730,6 +757,15 @@ public final class PlacementGroup {
         }
         long since = current != null && epoch == current.epoch() ? current.primaryEpoch() : epoch;
         return messageEpoch >= since || !environment.rules().has(Rule.EPOCH_CHECK);
+    }
+
+    /** The view will show the term's restart point, and the outcome of this process's own bid. */
+    private boolean defers(GroupMessage.ReconcileRequest request) {
+        return (kept.isAsLoaded()
+                        && kept.awaitsView(config, request.primaryEpoch(), request.committed()))
+                || (proposals.resumes()
+                        && config != null
+                        && config.epoch() < request.primaryEpoch());
     }
 
     private void withPrimary(Consumer<Primary> task) {

@@ -50,6 +50,7 @@ import io.ashlar.replication.group.shared.ScrubBudget;
 import io.ashlar.replication.group.shared.Turns;
 import io.ashlar.replication.group.shared.VolumeChanges;
 import io.ashlar.replication.latency.LatencyMonitor;
+import io.ashlar.replication.lease.HistoryWatch;
 import io.ashlar.replication.lease.Leases;
 import io.ashlar.replication.lease.LinkWatch;
 import io.ashlar.replication.lease.TieBreak;
@@ -81,6 +82,8 @@ public final class ReplicationNode implements BlockGroups {
     private static final int MERGES_PER_DEVICE_MAX = 2;
     private static final int FILLS_PER_SOURCE_MAX = 4;
 
+    private static final int HEARTBEATS_PER_POSITION = 8;
+
     private record ConfigIndex(ControlState of, long index) {}
 
     private final GroupEnvironment environment;
@@ -93,6 +96,7 @@ public final class ReplicationNode implements BlockGroups {
     private final RequestAdmission admission;
     private final Leases leases;
     private final LinkWatch links;
+    private final HistoryWatch histories;
     private final LatencyMonitor latencies;
     private final ReplicationCounters counters = new ReplicationCounters();
     private final List<Runnable> watches = new ArrayList<>();
@@ -135,6 +139,7 @@ public final class ReplicationNode implements BlockGroups {
         this.admission = new RequestAdmission(transport);
         this.clients = new GroupClients(shards, transport, metadata.state());
         this.links = new LinkWatch(transport.self().node(), clock, settings);
+        this.histories = new HistoryWatch(transport.self().node(), metadata, this::isReachable);
         this.latencies =
                 new LatencyMonitor(
                         clock,
@@ -197,7 +202,7 @@ public final class ReplicationNode implements BlockGroups {
         watches.addAll(groups.start());
         watches.add(fragments::stop);
         watches.addAll(clients.watch(environment.metadata()));
-        livenessShard.execute(this::sendHeartbeats);
+        livenessShard.execute(() -> sendHeartbeats(1));
     }
 
     /** Stops timers and watches, without waiting for requests in flight. */
@@ -387,12 +392,25 @@ public final class ReplicationNode implements BlockGroups {
 
     // ---- leases
 
-    private void sendHeartbeats() {
+    private void sendHeartbeats(int count) {
         if (stopped) {
             return;
         }
         sendHeartbeat();
-        livenessShard.schedule(environment.settings().heartbeatNanos(), this::sendHeartbeats);
+        if (count % HEARTBEATS_PER_POSITION == 0) {
+            environment.metadata().state().nodes().keySet().forEach(this::sendPosition);
+        }
+        livenessShard.schedule(
+                environment.settings().heartbeatNanos(), () -> sendHeartbeats(count + 1));
+    }
+
+    private void sendPosition(NodeId to) {
+        if (!to.equals(environment.self().node())) {
+            histories
+                    .position()
+                    .ifPresent(
+                            position -> environment.transport().send(Lane.LIVENESS, to, position));
+        }
     }
 
     private void sendHeartbeat() {
@@ -453,6 +471,7 @@ public final class ReplicationNode implements BlockGroups {
         public void receive(ProcessId from, PeerMessage message) {
             switch ((LeaseMessage) message) {
                 case LeaseMessage.Heartbeat heartbeat -> onHeartbeat(from, heartbeat);
+                case LeaseMessage.Position position -> onPosition(from, position);
                 case LeaseMessage.Working report ->
                         environment.tieBreak().onReport(from.node(), report);
                 case LeaseMessage.FullDevices(var full) -> leases.onFullDevices(from, full);
@@ -480,8 +499,21 @@ public final class ReplicationNode implements BlockGroups {
                     .ifPresent(answer -> transport.send(Lane.LIVENESS, from.node(), answer));
         }
 
+        private void onPosition(ProcessId from, LeaseMessage.Position position) {
+            if (histories.onPosition(from, position)
+                    && environment.rules().has(PgRules.Rule.COMPARE_HISTORIES)) {
+                environment
+                        .fatal()
+                        .accept(
+                                from.node()
+                                        + " has another history, because a voter was restored from an earlier image; start this node again to see what to do");
+            }
+        }
+
         @Override
-        public void connected(ProcessId peer) {}
+        public void connected(ProcessId peer) {
+            sendPosition(peer.node());
+        }
 
         @Override
         public void disconnected(ProcessId peer) {}

@@ -15,6 +15,7 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
+import io.ashlar.metadata.recovery.StoredSplits;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.replication.coding.StripeMap;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -142,6 +144,50 @@ public final class StoredReplicas {
             }
         }
         promoteLearners(state);
+    }
+
+    /**
+     * Gives up the writes that the cluster lacks. Such a replica keeps its chunks but not its log,
+     * so that its catch-up compares every chunk.
+     *
+     * @param hasDiverged whether the node has followed another history of the control state, in
+     *     which the same epochs and ids may have meant something else
+     */
+    public void discardNewer(ControlState state, boolean hasDiverged) {
+        for (Survey.Replica replica : logs()) {
+            PgId id = replica.group();
+            if (hasDiverged && id.pool() >= state.nextPoolId()) {
+                write(List.of(new StoreOp.DropGroup(id)));
+            } else if (isNewer(replica, state, hasDiverged)) {
+                write(
+                        List.of(
+                                new StoreOp.ReplaceLog(id, List.of()),
+                                new StoreOp.Committed(id, 0),
+                                new StoreOp.PutState(
+                                        id,
+                                        LearnState.encode(new LearnState(0, true, List.of())))));
+            }
+        }
+    }
+
+    /** A replica that a group still counts on stays as it is. */
+    private boolean isNewer(Survey.Replica replica, ControlState state, boolean hasDiverged) {
+        List<PgConfig> groups =
+                StoredSplits.splitReplicas(List.of(replica), state).stream()
+                        .map(each -> state.placementGroups().get(each.group()))
+                        .filter(Objects::nonNull)
+                        .toList();
+        boolean isMember =
+                groups.stream()
+                        .flatMap(group -> group.members().values().stream())
+                        .anyMatch(member -> member.device().equals(device.id()));
+        return !isMember
+                && groups.stream()
+                        .anyMatch(group ->
+                                hasDiverged
+                                        || group.restarts()
+                                                .exceededBy(replica.epoch(), replica.committed())
+                                                .isPresent());
     }
 
     /**

@@ -5,6 +5,7 @@ import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
@@ -14,7 +15,7 @@ import java.util.List;
 /** A lease message between two processes, on the liveness lane. */
 public sealed interface LeaseMessage extends PeerMessage {
     int FIRST_TYPE = 0x0201;
-    int LAST_TYPE = 0x0205;
+    int LAST_TYPE = 0x0206;
 
     /**
      * A heartbeat, which requests a reply.
@@ -181,6 +182,27 @@ public sealed interface LeaseMessage extends PeerMessage {
         return devices;
     }
 
+    /** The end of the sender's {@link Timeline}: its last segment, and the index of its view. */
+    record Position(Timeline.Segment segment, long index) implements LeaseMessage {
+        static final int TYPE = 0x0206;
+
+        @Override
+        public int type() {
+            return TYPE;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(Timeline.FORMAT_VERSION).wire();
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            out.writeLong(segment.term()).writeLong(segment.start()).writeLong(segment.id());
+            out.writeLong(index);
+        }
+    }
+
     private static void writeNodes(ByteBuf out, List<NodeId> nodes) {
         out.writeInt(nodes.size());
         nodes.forEach(node -> out.writeShort(node.value()));
@@ -218,6 +240,11 @@ public sealed interface LeaseMessage extends PeerMessage {
                             Wire.readLong(in),
                             Wire.readLong(in),
                             Math.min(100, Wire.readByte(in)));
+            case Position.TYPE ->
+                    new Position(
+                            new Timeline.Segment(
+                                    Wire.readLong(in), Wire.readLong(in), Wire.readLong(in)),
+                            Wire.readLong(in));
             case Working.TYPE -> new Working(readNodes(in));
             case FullDevices.TYPE -> new FullDevices(readDevices(in));
             case LowDevices.TYPE -> new LowDevices(readDevices(in));

@@ -17,6 +17,7 @@ import io.ashlar.common.data.CompareMark;
 import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PgReply;
@@ -168,7 +169,8 @@ class MessageCodecTest {
                 new FragmentMessage.Store(
                         blocks(), true, new FragmentMessage.Put(1, DEVICE, HOME, CHUNK, blocks())),
                 new LeaseMessage.LowDevices(List.of(DEVICE)),
-                new FragmentMessage.Find(1, DEVICE, HOME, CHUNK));
+                new FragmentMessage.Find(1, DEVICE, HOME, CHUNK),
+                new LeaseMessage.Position(new Timeline.Segment(3, 40, -5), 47));
     }
 
     private static PeerMessage response(PgReply reply) {

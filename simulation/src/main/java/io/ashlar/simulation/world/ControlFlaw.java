@@ -321,6 +321,17 @@ public enum ControlFlaw {
         }
     };
 
+    /** A flaw in a group's reconfiguration also affects one that records a restart point. */
+    Result applyAny(ControlState state, long index, Command command) {
+        if (command instanceof ClusterCommand.ResumeGroup(var change, _, _)) {
+            Result flawed = apply(state, index, change);
+            if (this != NONE && !flawed.equals(ControlStateMachine.apply(state, index, change))) {
+                return flawed;
+            }
+        }
+        return apply(state, index, command);
+    }
+
     /** Applies a command with this flaw. */
     abstract Result apply(ControlState state, long index, Command command);
 

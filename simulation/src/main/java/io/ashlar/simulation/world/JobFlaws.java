@@ -150,6 +150,7 @@ final class JobFlaws {
                 state.backups(),
                 state.mirrors(),
                 state.sites(),
-                state.locks());
+                state.locks(),
+                state.history());
     }
 }

@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A model of the Raft log: one list of commands, applied by the real state machine. It guarantees
  * only what Raft does: a command needs a leader and a majority, may commit long after its proposer
- * timed out, and each view lags independently.
+ * timed out, and each view lags independently. Once a voter has been {@linkplain #restore
+ * restored}, an election can lose committed commands.
  */
 public final class SimControlLog {
     /**
@@ -83,6 +85,13 @@ public final class SimControlLog {
     private final Map<NodeId, Long> lostSinceNanos = new TreeMap<>();
     private final Map<NodeId, Integer> nextPositions = new TreeMap<>();
     private final List<Consumer<ControlState>> observers = new ArrayList<>();
+
+    /** The last position in each node's own copy of the log. */
+    private final Map<NodeId, Integer> logEnds = new TreeMap<>();
+
+    private boolean hasRestoredVoter;
+    private boolean hasForked;
+    private long term = 1;
     private @Nullable NodeId leader;
     private @Nullable FormerLeader former;
 
@@ -164,6 +173,31 @@ public final class SimControlLog {
         nextPositions.put(node, position);
     }
 
+    /** The last position in a node's own copy of the log. */
+    public int logEnd(NodeId node) {
+        return logEnds.getOrDefault(node, newestPosition());
+    }
+
+    /** Puts a stopped node's copy of the log back to an earlier {@link #logEnd}. */
+    public void restore(NodeId node, int position) {
+        hasRestoredVoter = true;
+        logEnds.put(node, position);
+        beginNextViewAt(node, position);
+        if (node.equals(leader)) {
+            leader = null;
+        }
+    }
+
+    /** Whether committed commands were lost. Observers see no states from then on. */
+    public boolean hasForked() {
+        return hasForked;
+    }
+
+    /** Records that a node has fetched the leader's log. */
+    void onCaughtUp(NodeId node) {
+        logEnds.put(node, newestPosition());
+    }
+
     /** Continues with a recovered state, while no process runs. Earlier proposals never commit. */
     public void beginGeneration(ControlState recovered) {
         generationPosition = states.size();
@@ -215,27 +249,65 @@ public final class SimControlLog {
                 candidates.add(node);
             }
         }
-        if (!candidates.isEmpty()) {
-            leader = random.pick(candidates);
-            world.trace("log: %s leads", leader);
+        if (hasRestoredVoter) {
+            candidates.removeIf(
+                    node -> electorate(node).anyMatch(voter -> logEnd(voter) > logEnd(node)));
         }
+        if (!candidates.isEmpty()) {
+            NodeId elected = random.pick(candidates);
+            leader = elected;
+            term++;
+            world.trace("log: %s leads", elected);
+            if (hasRestoredVoter && logEnd(elected) < newestPosition()) {
+                fork(logEnd(elected));
+            }
+        }
+    }
+
+    /** Loses the commands after a position. Views that have seen any of them stop for good. */
+    private void fork(int kept) {
+        world.trace("log: the commands after %d are lost", stateAt(kept).index());
+        hasForked = true;
+        for (int position = kept + 1; position < states.size(); position++) {
+            states.set(position, stateAt(kept));
+            outcomes.set(position, new Outcome.Unknown("lost with a voter's log"));
+        }
+        logEnds.replaceAll((_, _) -> newestPosition());
+        views.values().stream()
+                .filter(view -> view.state().index() > newest().index())
+                .forEach(SimMetadata::strand);
+    }
+
+    /** The running voters that a node reaches, itself included. */
+    private Stream<NodeId> electorate(NodeId node) {
+        return voters.keySet().stream()
+                .filter(voter -> takesPart(voter) && network.passesBothWays(node, voter));
+    }
+
+    private boolean takesPart(NodeId node) {
+        SimProcess process = voters.get(node);
+        return process != null && process.isRunning() && !isStranded(node);
+    }
+
+    private boolean isStranded(NodeId node) {
+        return hasForked && views.get(node) instanceof SimMetadata view && view.isStranded();
     }
 
     private boolean hasMajority(NodeId node) {
         int reachable = 0;
         for (SimProcess voter : voters.values()) {
-            if (voter.isRunning() && network.passesBothWays(node, voter.id().node())) {
+            NodeId other = voter.id().node();
+            if (voter.isRunning() && !isStranded(other) && network.passesBothWays(node, other)) {
                 reachable++;
             }
         }
-        SimProcess self = voters.get(node);
-        return self != null && self.isRunning() && reachable * 2 > voters.size();
+        return takesPart(node) && reachable * 2 > voters.size();
     }
 
     /** Whether the node can talk to a leader that has a majority. */
     boolean isInTouch(NodeId node) {
         NodeId present = leader();
-        return present != null && network.passesBothWays(node, present);
+        return present != null && !isStranded(node) && network.passesBothWays(node, present);
     }
 
     /** Whether the node's requests reach a leader that has a majority. */
@@ -285,6 +357,8 @@ public final class SimControlLog {
     public void handOver(NodeId to) {
         if (hasMajority(to)) {
             leader = to;
+            term++;
+            onCaughtUp(to);
         }
     }
 
@@ -339,16 +413,20 @@ public final class SimControlLog {
 
     private void append(Command command) {
         ControlState before = states.getLast();
-        Result result = settings.flaw.apply(before, before.index() + 1, command);
+        Result result = settings.flaw.applyAny(before, before.index() + 1, command);
         world.trace("log: %d %s -> %s", result.state().index(), command, result.outcome());
-        add(result.state(), result.outcome());
+        add(result.state().inTerm(term, states::size), result.outcome());
     }
 
     private void add(ControlState state, Outcome outcome) {
         states.add(state);
         outcomes.add(outcome);
-        for (Consumer<ControlState> observer : observers) {
-            observer.accept(state);
+        NodeId present = leader;
+        // A command that is applied immediately needs no leader, and then reaches every log.
+        (present != null && hasMajority(present) ? electorate(present) : voters.keySet().stream())
+                .forEach(this::onCaughtUp);
+        if (!hasForked) {
+            observers.forEach(observer -> observer.accept(state));
         }
         for (SimMetadata view : views.values()) {
             view.follow();

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** One process's {@link MetadataClient}: a view that follows the log at its own pace. */
 public final class SimMetadata implements MetadataClient {
@@ -35,6 +36,10 @@ public final class SimMetadata implements MetadataClient {
     private final List<Watch> watches = new ArrayList<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private int position;
+    private ControlState state;
+    private Predicate<ControlState> guard = _ -> true;
+    private Runnable onRefused = () -> {};
+    private boolean isStranded;
     private boolean following;
     private long frozenUntilNanos;
 
@@ -43,6 +48,7 @@ public final class SimMetadata implements MetadataClient {
         this.process = process;
         this.random = log.random().split();
         this.position = position;
+        this.state = log.stateAt(position);
     }
 
     int position() {
@@ -53,6 +59,21 @@ public final class SimMetadata implements MetadataClient {
     public void freeze(long nanos) {
         process.world().trace("log: view of %s freezes for %d ms", process, nanos / 1_000_000);
         frozenUntilNanos = process.world().nowNanos() + nanos;
+    }
+
+    /** Sets a check of each later state. The view stops for good at the first that fails it. */
+    public void guard(Predicate<ControlState> check, Runnable onFailure) {
+        onRefused = onFailure;
+        guard = check;
+    }
+
+    /** Stops the view for good, since the log has another history. */
+    void strand() {
+        isStranded = true;
+    }
+
+    boolean isStranded() {
+        return isStranded;
     }
 
     /** Schedules an update if the view is behind the log. */
@@ -67,7 +88,7 @@ public final class SimMetadata implements MetadataClient {
     private void step() {
         following = false;
         long now = process.world().nowNanos();
-        if (now < frozenUntilNanos || !log.isInTouch(process.id().node())) {
+        if (isStranded || now < frozenUntilNanos || !log.isInTouch(process.id().node())) {
             following = true;
             process.after(RETRY_NANOS, this::step);
             return;
@@ -75,7 +96,13 @@ public final class SimMetadata implements MetadataClient {
         int missing = log.newestPosition() - position;
         if (missing > 0) {
             position += random.chance(0.5) ? 1 : 1 + random.nextInt(missing);
-            ControlState state = log.stateAt(position);
+            log.onCaughtUp(process.id().node());
+            if (!guard.test(log.stateAt(position))) {
+                strand();
+                onRefused.run();
+                return;
+            }
+            state = log.stateAt(position);
             process.world().trace("log: view of %s at %d", process, state.index());
             for (Watch watch : watches) {
                 tell(watch, state);
@@ -100,7 +127,7 @@ public final class SimMetadata implements MetadataClient {
 
     @Override
     public ControlState state() {
-        return log.stateAt(position);
+        return state;
     }
 
     @Override
@@ -115,7 +142,7 @@ public final class SimMetadata implements MetadataClient {
     }
 
     private void whenAt(int wanted, Runnable action) {
-        if (wanted <= position) {
+        if (wanted <= position && !isStranded) {
             action.run();
         } else {
             waiters.add(new Waiter(wanted, action));

@@ -68,7 +68,9 @@ final class RecoveryIT {
                         NO_REPLICA,
                         HELD,
                         FORMER_VOTER,
-                        NEWER_DATA);
+                        NEWER_DATA,
+                        RestoredImageIT.KEEP_NODE,
+                        RestoredImageIT.KEEP_CLUSTER);
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -36,7 +37,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Three servers on which the procedures of docs/recovery.md run, and a host that uses volumes. */
+/** Three nodes on which the procedures of docs/recovery.md run, and a host that uses volumes. */
 final class Site {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Pattern LINE = Pattern.compile(" {4}(\\S.*?)\\s+# on nodes? ([0-9, ]+)");
@@ -72,6 +73,7 @@ final class Site {
     private final Random random = new Random(39);
     private String token = "";
     private boolean isSecure;
+    private boolean hasWitness;
 
     Site(Path root) {
         this.root = root;
@@ -87,10 +89,23 @@ final class Site {
                     isSecure
                             ? "--token=" + machines.joinToken(1)
                             : "--from=" + machines.file(1, "etc");
-            machines.setUp(node, "node", "join", source).orThrow();
+            (isWitness(node)
+                            ? machines.setUpWitness(node, "node", "join", source)
+                            : machines.setUp(node, "node", "join", source))
+                    .orThrow();
         }
         start(2, 3);
         awaitHealthy();
+    }
+
+    /** An open cluster whose node 3 is a witness. */
+    void foundWithWitness() throws Exception {
+        hasWitness = true;
+        found(false);
+    }
+
+    private boolean isWitness(int node) {
+        return hasWitness && node == 3;
     }
 
     // ---- servers
@@ -152,6 +167,24 @@ final class Site {
                                     == 3;
                 },
                 () -> machines.asRoot(1, "status").output());
+    }
+
+    /** Waits until health has a condition; returns it. */
+    JsonNode awaitCondition(String code) throws Exception {
+        Waiting.until(
+                "health says " + code,
+                Machines.TIMEOUT,
+                () -> condition(code).isPresent(),
+                () -> machines.asRoot(anyNode(), "status").output());
+        return condition(code).orElseThrow();
+    }
+
+    private Optional<JsonNode> condition(String code) throws Exception {
+        return get(anyNode(), "/v1/health")
+                .path("conditions")
+                .valueStream()
+                .filter(each -> each.path("code").asString().equals(code))
+                .findFirst();
     }
 
     /** Asks an open node directly, which is much cheaper than the command. */
@@ -335,6 +368,7 @@ final class Site {
         String target = get(anyNode(), "/v1/status").path("target").asString();
         return MultipathClient.open(
                 running.stream()
+                        .filter(node -> !isWitness(node))
                         .map(node -> SessionOptions.of(machines.port(node, 3260), target))
                         .toList(),
                 lun,

@@ -101,11 +101,22 @@ public final class Machines {
     public Program.Result setUp(int node, String... words)
             throws IOException, InterruptedException {
         Path disk = Files.createDirectories(file(node, "disk"));
+        return setUpWith(node, "--data=" + disk, words);
+    }
+
+    /** The same for a witness. */
+    public Program.Result setUpWitness(int node, String... words)
+            throws IOException, InterruptedException {
+        return setUpWith(node, "--witness", words);
+    }
+
+    private Program.Result setUpWith(int node, String storage, String... words)
+            throws IOException, InterruptedException {
         return with(
                 words,
                 "--address=" + ip(node),
                 "--port-offset=" + OFFSET,
-                "--data=" + disk,
+                storage,
                 "--metadata=" + file(node, "metadata"),
                 "--config=" + configuration(node));
     }
@@ -146,14 +157,14 @@ public final class Machines {
     public void start(int... nodes) throws Exception {
         Map<Integer, Long> before = new TreeMap<>();
         for (int node : nodes) {
-            before.put(node, count(node, " is up: "));
+            before.put(node, count(node, " is up"));
             launch(node);
         }
         for (int node : nodes) {
             Waiting.until(
                     "node " + node + " is up",
                     TIMEOUT,
-                    () -> count(node, " is up: ") > before.get(node),
+                    () -> count(node, " is up") > before.get(node),
                     () -> Files.readString(file(node, "errors")) + log(node));
         }
     }

@@ -50,6 +50,8 @@ public final class ClusterRules {
             case ClusterCommand.ReportDamage c -> CodingRules.reportDamage(step, c);
             case ClusterCommand.DeletePool c -> PoolRules.delete(step, c);
             case ClusterCommand.ReconfigureGroup c -> GroupRules.reconfigure(step, c);
+            case ClusterCommand.ResumeGroup c -> GroupRules.resume(step, c);
+            case ClusterCommand.ReportDivergence c -> NodeRules.reportDivergence(step, c);
             case ClusterCommand.MoveReplica c -> GroupRules.moveReplica(step, c);
             case ClusterCommand.NoteScrubs c -> GroupRules.noteScrubs(step, c);
             case ClusterCommand.DrainDevice c ->

@@ -9,6 +9,7 @@ import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.RestartPoints;
 import io.ashlar.metadata.cluster.ScrubMark;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Outcome.Reason;
@@ -35,6 +36,26 @@ final class GroupRules {
                 command.expectedEpoch(),
                 command.proposer(),
                 group -> change(step, group, command));
+    }
+
+    /** Records where the new primary's log ends, unless cached writes make that meaningless. */
+    static Result resume(Step step, ClusterCommand.ResumeGroup command) {
+        Result result = reconfigure(step, command.change());
+        PgConfig former = step.state().placementGroups().get(command.change().pg());
+        PgConfig group = result.state().placementGroups().get(command.change().pg());
+        if (former == null || group == null || group.primaryEpoch() == former.primaryEpoch()) {
+            return result;
+        }
+        RestartPoints points =
+                former.restarts().continuing(command.lastEpoch(), command.lastSequence());
+        points =
+                CachedWrites.mayBeIn(step.state(), group.id().pool())
+                        ? points.since(group.epoch())
+                        : points.with(
+                                group.epoch(),
+                                command.lastSequence(),
+                                former.members().keySet().containsAll(former.targets()));
+        return step.applied(result.state().withGroup(group.with(points)));
     }
 
     static Result moveReplica(Step step, ClusterCommand.MoveReplica command) {
@@ -323,7 +344,8 @@ final class GroupRules {
                 group.preferred(),
                 group.targets(),
                 group.targetsIndex(),
-                step.index());
+                step.index(),
+                group.restarts());
     }
 
     /** A new primary, whose term begins with this epoch. */
@@ -338,7 +360,8 @@ final class GroupRules {
                 group.preferred(),
                 group.targets(),
                 group.targetsIndex(),
-                step.index());
+                step.index(),
+                group.restarts());
     }
 
     private static Result notPrimary(Step step, PgConfig group, ProcessId proposer) {

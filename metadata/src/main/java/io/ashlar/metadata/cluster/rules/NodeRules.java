@@ -115,6 +115,9 @@ final class NodeRules {
                 }
             }
         }
+        if (!state.isRegistered(node.process())) {
+            state = state.withHistory(state.history().withDiverged(node.id(), false));
+        }
         // An administrator's settings survive the registration, and so do the RDMA portals, so that
         // hosts' discovery logs do not change with each restart.
         return step.applied(
@@ -125,6 +128,14 @@ final class NodeRules {
                                         .with(known.traits())
                                         .withControllerRange(known.controllerRange())
                                         .withRdmaPortals(known.addresses().nvmeRdmaPortals())));
+    }
+
+    static Result reportDivergence(Step step, ClusterCommand.ReportDivergence command) {
+        ControlState state = step.state();
+        return state.nodes().containsKey(command.node())
+                ? step.applied(
+                        state.withHistory(state.history().withDiverged(command.node(), true)))
+                : noNode(step, command.node());
     }
 
     static Result setRdmaPortals(Step step, ClusterCommand.SetRdmaPortals command) {

@@ -244,7 +244,8 @@ final class PoolRules {
                                 targets.equals(group.targets())
                                         ? group.targetsIndex()
                                         : step.index(),
-                                group.index())));
+                                group.index(),
+                                group.restarts())));
     }
 
     /**

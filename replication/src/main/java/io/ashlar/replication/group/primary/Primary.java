@@ -978,6 +978,7 @@ public final class Primary implements PrimaryTerm {
             requestPromise(member);
         } else {
             resend(member);
+            committedAnnounced = 0;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.replication.group.replica;
 
+import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
@@ -7,6 +8,7 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ public final class Proposals {
 
     private static final class Proposal {
         final Change change;
+        final Command command;
         final long expectedEpoch;
 
         /**
@@ -38,7 +41,8 @@ public final class Proposals {
         long submittedNanos;
         boolean inFlight;
 
-        Proposal(Change change, long expectedEpoch, @Nullable ProcessId against) {
+        Proposal(Change change, Command command, long expectedEpoch, @Nullable ProcessId against) {
+            this.command = command;
             this.change = change;
             this.expectedEpoch = expectedEpoch;
             this.against = against;
@@ -70,6 +74,16 @@ public final class Proposals {
 
     public boolean isEmpty() {
         return open.isEmpty();
+    }
+
+    /** Whether the end of the log may already be a restart point, so that it must not grow. */
+    public boolean resumes() {
+        for (Proposal proposal : open) {
+            if (proposal.command instanceof ClusterCommand.ResumeGroup) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether a hand-over may already have taken effect. */
@@ -119,9 +133,27 @@ public final class Proposals {
      * @param force whether the log may contain entries that are not fsynced. If the change may
      *     leave this process as the only member, they are fsynced first, and later writes are
      *     fsynced individually
+     * @param resumes whether the change makes the end of the log a restart point
      */
-    public void propose(Change change, long epoch, @Nullable ProcessId against, boolean force) {
-        Proposal proposal = new Proposal(change, epoch, against);
+    public void propose(
+            Change change,
+            long epoch,
+            @Nullable ProcessId against,
+            boolean force,
+            boolean resumes) {
+        var command = new ClusterCommand.ReconfigureGroup(pg, epoch, environment.self(), change);
+        LogEntry last = replica.newest();
+        Proposal proposal =
+                new Proposal(
+                        change,
+                        resumes
+                                ? new ClusterCommand.ResumeGroup(
+                                        command,
+                                        last == null ? 0 : last.epoch(),
+                                        replica.lastSequence())
+                                : command,
+                        epoch,
+                        against);
         open.add(proposal);
         LOG.debug("{}: at epoch {} proposes to {}", pg, epoch, describe(change));
         if (force && mayLeaveAlone(change)) {
@@ -158,8 +190,7 @@ public final class Proposals {
         environment
                 .metadata()
                 .submit(
-                        new ClusterCommand.ReconfigureGroup(
-                                pg, proposal.expectedEpoch, environment.self(), proposal.change),
+                        proposal.command,
                         shard,
                         outcome -> {
                             proposal.inFlight = false;

@@ -195,6 +195,16 @@ public final class Replica {
         write(null, List.of(new StoreOp.Committed(pg, committed)), done);
     }
 
+    /** Stores the commit point if no write has done that, and the device has room. */
+    public void storeCommitPoint() {
+        if (committed > committedStored
+                && failure == null
+                && device.failure().isEmpty()
+                && device.space().writable()) {
+            fsync(_ -> {});
+        }
+    }
+
     /** Writes blocks without a log entry. */
     public void copy(BlockRange range, Blocks blocks, Consumer<Boolean> done) {
         write(range, ops(new StoreOp.Copy(pg, range, blocks)), done);

@@ -1,0 +1,51 @@
+package io.ashlar.metadata.cluster;
+
+import io.ashlar.common.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What the control state knows about its own past (docs/protocol.md, "Diverged histories").
+ *
+ * @param segments of its {@link Timeline}
+ * @param diverged nodes that have applied other commands, and keep their data; each until it
+ *     registers again
+ */
+public record History(List<Timeline.Segment> segments, SortedSet<NodeId> diverged) {
+    public static final History NONE = new History(List.of(), Collections.emptySortedSet());
+
+    private static final long ID_MULTIPLIER = 0x9E3779B97F4A7C15L;
+
+    public History {
+        segments = List.copyOf(segments);
+        diverged = Collections.unmodifiableSortedSet(new TreeSet<>(diverged));
+    }
+
+    /** Whether the last command was of this Raft term. */
+    public boolean isIn(long term) {
+        return !segments.isEmpty() && segments.getLast().term() == term;
+    }
+
+    /**
+     * Begins a segment.
+     *
+     * @param hash of its first command, with something random in it
+     */
+    public History beginning(long term, long index, long hash) {
+        long before = segments.isEmpty() ? 0 : segments.getLast().id();
+        List<Timeline.Segment> next = new ArrayList<>(segments);
+        next.add(new Timeline.Segment(term, index, before * ID_MULTIPLIER + hash));
+        return new History(
+                next.subList(Math.max(0, next.size() - Timeline.SEGMENTS_MAX), next.size()),
+                diverged);
+    }
+
+    public History withDiverged(NodeId node, boolean isDiverged) {
+        TreeSet<NodeId> nodes = new TreeSet<>(diverged);
+        boolean changes = isDiverged ? nodes.add(node) : nodes.remove(node);
+        return changes ? new History(segments, nodes) : this;
+    }
+}

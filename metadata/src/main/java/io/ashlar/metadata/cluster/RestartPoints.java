@@ -1,0 +1,75 @@
+package io.ashlar.metadata.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Where a group's log ended when a restarted member became primary (docs/protocol.md, "Kept
+ * replicas"). A replica that has committed more proves that this member's disk went back in time.
+ *
+ * @param sinceEpoch entries before it may have been lost legitimately, by a recovery or as cached
+ *     writes
+ * @param points the oldest first
+ */
+public record RestartPoints(long sinceEpoch, List<Point> points) {
+    public static final int POINTS_MAX = 4;
+    public static final RestartPoints NONE = new RestartPoints(0, List.of());
+
+    /** The group's history has no entry beyond {@code sequence} of the epochs in this range. */
+    public record Point(long fromEpoch, long toEpoch, long sequence) {
+        boolean excludes(long epoch, long through) {
+            return epoch >= fromEpoch && epoch < toEpoch && through > sequence;
+        }
+    }
+
+    public RestartPoints {
+        points = List.copyOf(points);
+    }
+
+    /** Whether any point concerns entries of this epoch or later ones. */
+    public boolean endAfter(long epoch) {
+        return !points.isEmpty() && points.getLast().toEpoch > epoch;
+    }
+
+    /**
+     * The last sequence number that the history shares with a log, if the log has committed more.
+     *
+     * @param epoch of the log's last entry
+     */
+    public OptionalLong exceededBy(long epoch, long committed) {
+        return points.stream()
+                .filter(point -> point.excludes(epoch, committed))
+                .mapToLong(Point::sequence)
+                .min();
+    }
+
+    /** The history continues with a log that ends at this entry. */
+    public RestartPoints continuing(long epoch, long sequence) {
+        return new RestartPoints(
+                sinceEpoch,
+                points.stream().filter(point -> !point.excludes(epoch, sequence)).toList());
+    }
+
+    /**
+     * Adds the point at which a term begins.
+     *
+     * @param wasWhole whether all targets were members. Otherwise an absent one may need the older
+     *     points, so they outlast the newest
+     */
+    public RestartPoints with(long primaryEpoch, long sequence, boolean wasWhole) {
+        List<Point> next = new ArrayList<>(points);
+        if (wasWhole && next.size() > 1) {
+            next.subList(0, next.size() - 1).clear();
+        } else if (next.size() == POINTS_MAX) {
+            next.removeLast();
+        }
+        next.add(new Point(sinceEpoch, primaryEpoch, sequence));
+        return new RestartPoints(sinceEpoch, next);
+    }
+
+    /** Later points say nothing about entries before this epoch. */
+    public RestartPoints since(long epoch) {
+        return new RestartPoints(epoch, points);
+    }
+}
