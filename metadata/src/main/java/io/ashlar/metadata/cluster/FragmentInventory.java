@@ -41,7 +41,12 @@ public record FragmentInventory(
      *     the stripes adapt to a change of that
      */
     public record Holder(int slot, long incarnation, boolean isVerified, String unit) {
-        Holder of(long process, boolean verified) {
+        /** Whether a seal is that of the last process that has reported the device. */
+ public boolean isSealedBy(long seal) {
+   return incarnation != NO_PROCESS && incarnation == seal;
+ }
+
+ Holder of(long process, boolean verified) {
             return new Holder(slot, process, verified, unit);
         }
 
@@ -178,7 +183,7 @@ public record FragmentInventory(
                     && node.deviceBytes().containsKey(device)
                     && !isReported(node, device)) {
                 boolean isSealed =
-                        holder.incarnation != NO_PROCESS && holder.incarnation == seal.getValue();
+                        holder.isSealedBy(seal.getValue());
                 all.put(device, holder.of(node.incarnation(), isSealed && holder.isVerified));
                 needsRound |= !isSealed && layout.find(device).isPresent();
             }

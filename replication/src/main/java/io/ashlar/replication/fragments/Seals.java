@@ -1,5 +1,8 @@
 package io.ashlar.replication.fragments;
 
+import org.slf4j.LoggerFactory;
+import io.ashlar.metadata.cluster.FragmentInventory;
+import org.slf4j.Logger;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.StoreOp;
@@ -37,7 +40,9 @@ import org.jspecify.annotations.Nullable;
  * to each device, as a <em>seal</em>. The next process reports what it finds. Owned by one shard.
  */
 public final class Seals {
-    /** Volume ids are assigned upwards, so this chunk is of no volume. */
+    private static final Logger LOG = LoggerFactory.getLogger(Seals.class);
+
+/** Volume ids are assigned upwards, so this chunk is of no volume. */
     public static final ChunkId CHUNK =
             new ChunkId(new VolumeId(Long.MAX_VALUE), ChunkId.FIRST_LAYER + 1, 0);
 
@@ -147,7 +152,13 @@ public final class Seals {
     }
 
     private void report(Pool pool, List<SplitDevice> due, SortedMap<DeviceId, Long> seals) {
-        metadata.submit(
+ seals.forEach((device, seal) -> {
+   FragmentInventory.Holder holder = pool.inventory().holders().get(device);
+   if (holder == null || !holder.isSealedBy(seal)) {
+     LOG.info("device {} is not as a graceful shutdown left it; its fragments of pool {} will be verified", device, pool.name());
+   }
+ });
+ metadata.submit(
                 new ClusterCommand.ReportHolders(pool.id(), self, seals),
                 shard,
                 outcome -> {

@@ -1,5 +1,6 @@
 package io.ashlar.simulation.promises;
 
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
@@ -94,14 +95,15 @@ public final class Contents {
     }
 
     private long apply(Command command) {
-        if (cluster.submit(command) instanceof Outcome.Applied(_, long value)) {
+        Outcome outcome = cluster.submit(command);
+if (outcome instanceof Outcome.Applied(_, long value)) {
             return value;
         }
-        throw new IllegalStateException("refused: " + command);
+        throw new IllegalStateException(command + ": " + outcome);
     }
 
     private ProcessId anyProcess() {
-        return Objects.requireNonNull(cluster.tools()).process().id();
+        return cluster.newest().servers().stream().map(NodeRecord::process).filter(process -> cluster.isUp(process.node())).findFirst().orElseThrow();
     }
 
     /** Creates a volume, and writes all of it. */
