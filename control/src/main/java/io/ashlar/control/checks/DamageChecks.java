@@ -38,7 +38,7 @@ final class DamageChecks {
                         HealthCode.BLOCKS_LOST.about(
                                 Subjects.volume(volume),
                                 describe(volume, ranges, "have no intact copy"),
-                                "bring back missing disks, if there are any; otherwise restore these ranges from a backup, write or discard them, and delete the snapshots that have them")));
+                                "bring back missing disks, if there are any. Otherwise write or discard only the blocks whose reads fail, since a range may include intact ones, and delete the snapshots that have them")));
         byName(state, Kind.UNAVAILABLE)
                 .forEach((volume, ranges) ->
                         raise.accept(
@@ -123,7 +123,7 @@ final class DamageChecks {
                                 .map(range ->
                                         range.first() * Sizes.BLOCK_BYTES
                                                 + "-"
-                                                + (range.end() * Sizes.BLOCK_BYTES - 1))
+                                                + (range.end() * Sizes.BLOCK_BYTES - 1) + (range.blocks() < range.end() - range.first() ? " (only " + range.blocks() + " of these blocks)" : ""))
                                 .collect(Collectors.joining(", ")));
     }
 }

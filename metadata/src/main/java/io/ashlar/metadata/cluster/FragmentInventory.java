@@ -85,8 +85,9 @@ public record FragmentInventory(
             Map<NodeId, NodeRecord> nodes,
             Collection<PgConfig> groups) {
         if (!coding.isActive()) {
-            return NONE;
-        }
+// A primary would take a repeated number for the round that it has done.
+return new FragmentInventory(NONE.holders, round, GroupSet.EMPTY, false);
+}
         TreeMap<DeviceId, Holder> all = new TreeMap<>();
         Map<DeviceId, Target> targets = byDevice(coding.layout());
         Map<DeviceId, Target> formerTargets = byDevice(former.layout());

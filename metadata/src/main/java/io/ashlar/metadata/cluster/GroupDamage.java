@@ -15,9 +15,10 @@ import java.util.stream.IntStream;
  * damage"). Neighbouring ranges are joined to keep it small, so a range may include intact blocks.
  *
  * @param isPartial whether more volumes are affected than it has room for
+ * @param maps the lost stripe maps that are not replaced yet, as far as it has room
  */
-public record GroupDamage(List<Range> ranges, boolean isPartial) {
-    public static final GroupDamage NONE = new GroupDamage(List.of(), false);
+public record GroupDamage(List<Range> ranges, boolean isPartial, List<MapLoss> maps) {
+    public static final GroupDamage NONE = new GroupDamage(List.of(), false, List.of());
     public static final int RANGES_MAX = 32;
 
     /** The ordinal is its code in the control state. */
@@ -78,8 +79,17 @@ public record GroupDamage(List<Range> ranges, boolean isPartial) {
         }
     }
 
-    public GroupDamage {
-        Check.argument(ranges.size() <= RANGES_MAX, "%s damaged ranges", ranges.size());
+    /**
+ * What was known when a chunk's stripe map was found to be lost.
+ *
+ * @param layer the volume's newest layer then; no block from there on is encoded
+ * @param followsLoss whether the chunk had lost blocks already, of which no fragment may be left
+ */
+ public record MapLoss(VolumeId volume, long index, long layer, boolean followsLoss) {}
+
+ public GroupDamage {
+ Check.argument(ranges.size() <= RANGES_MAX && maps.size() <= RANGES_MAX, "%s damaged ranges and %s maps", ranges.size(), maps.size());
+ maps = List.copyOf(maps);
         ranges = List.copyOf(ranges);
     }
 

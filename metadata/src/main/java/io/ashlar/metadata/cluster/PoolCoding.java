@@ -81,7 +81,12 @@ public record PoolCoding(
                 code, seconds, layout, holders, parityMin, isBalancing, revision, left);
     }
 
-    /** A new revision, which all of these groups have yet to adapt to. */
+    /** The same, with a balance due. */
+ public PoolCoding unbalanced() {
+   return new PoolCoding(code, coldSeconds, layout, holders, parityMin, false, revision, left);
+ }
+
+ /** A new revision, which all of these groups have yet to adapt to. */
     public PoolCoding revised(
             Optional<ErasureCode> newCode,
             FragmentLayout newLayout,

@@ -1,5 +1,11 @@
 package io.ashlar.metadata.machine;
 
+import io.ashlar.metadata.cluster.NodeRecord;
+import java.util.Map;
+import io.ashlar.metadata.state.ControlState;
+import java.util.TreeMap;
+import io.ashlar.metadata.cluster.FragmentInventory;
+import io.ashlar.metadata.cluster.Pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.DeviceId;
@@ -92,6 +98,24 @@ class CodingRulesTest {
         assertThat(coding().holdsOn(new NodeId(3))).isTrue();
         reportAll();
         assertThat(coding()).isEqualTo(PoolCoding.NONE);
+    }
+
+    @Test
+    void theFirstInventoryOfAnUpgradedPoolAsksForVerificationAndBalance() {
+        Fixture old = Fixture.withPool(3);
+        old.applied(new ClusterCommand.SetCoding(pool, CODE, 60));
+        PoolCoding set = old.state().pools().get(pool).coding();
+        old.applied(new ClusterCommand.PlaceFragments(pool, set.revision(), set.layout(), true));
+        assertThat(old.state().pools().get(pool).inventory()).isEqualTo(FragmentInventory.NONE);
+        ControlState finalized = old.state().withVersions(old.state().versions().withActive(4));
+        NodeRecord node = finalized.nodes().get(new NodeId(1));
+
+        var report = new ClusterCommand.ReportHolders(pool, node.process(), new TreeMap<>(Map.of(Fixture.device(1, 0), 0L)));
+        Pool upgraded = ControlStateMachine.apply(finalized, finalized.index() + 1, report).state().pools().get(pool);
+
+        assertThat(upgraded.coding().isBalancing()).isFalse();
+        assertThat(upgraded.inventory().unchecked().size()).isEqualTo(upgraded.pgCount());
+        assertThat(upgraded.inventory().isVerified(node, Fixture.device(1, 0))).isFalse();
     }
 
     @Test

@@ -161,8 +161,7 @@ final class SnapshotHistory {
             new GroupDamage(
                     List.of(
                             new GroupDamage.Range(
-                                    GroupDamage.Kind.DEGRADED, new VolumeId(1), 2, 9, 4, true, 1)),
-                    true);
+                                    GroupDamage.Kind.DEGRADED, new VolumeId(1), 2, 9, 4, true, 1)), true, List.of(new GroupDamage.MapLoss(new VolumeId(1), 2, 3, true)));
 
     private SnapshotHistory() {}
 

@@ -172,12 +172,6 @@ public final class Leases {
         return peer != null && !peer.answers.isEmpty() && !peer.lowDevices.contains(device);
     }
 
-    /** The free percentage of the process's fullest device, as last reported. */
-    public synchronized int freePercent(ProcessId member) {
-        Peer peer = peers.get(member);
-        return peer == null ? 100 : peer.freePercent;
-    }
-
     /**
      * Whether the process last reported no full device that matters. True before its first report.
      *

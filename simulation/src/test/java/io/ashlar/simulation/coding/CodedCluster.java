@@ -46,20 +46,18 @@ final class CodedCluster {
     final VolumeId volume;
 
     CodedCluster(int nodes, String code, int chunks) {
-        this(
-                nodes,
-                ErasureCode.parse(code).orElseThrow().parity() + 1,
-                code,
-                chunks,
-                FormatVersion.NEWEST.number());
-    }
+        this(shape(nodes, 1, ErasureCode.parse(code).orElseThrow().parity() + 1), code, chunks, CHUNK_BLOCKS);
+ }
 
-    CodedCluster(int nodes, int replicas, String code, int chunks, int format) {
+ static Options.Cluster shape(int nodes, int disks, int replicas) {
+   return new Options.Cluster(nodes, disks, replicas, replicas - 1, 1);
+ }
+
+    CodedCluster(Options.Cluster shape, String code, int chunks, int chunkBlocks) {
         Options options =
-                CalmOptions.of(SEED, new Options.Cluster(nodes, 1, replicas, replicas - 1, 1))
+                CalmOptions.of(SEED, shape)
                         .under(Options.Load.idle())
-                        .withDrift(0)
-                        .with(new Options.Operation(format, true, false, false, false, false));
+                        .withDrift(0);
         cluster =
                 new SimulatedCluster(
                         SEED,
@@ -75,10 +73,10 @@ final class CodedCluster {
                         new ClusterSettings(Duration.ofMinutes(10), 2, true, 1L << 30, 1L << 30)));
         run(2);
         contents = new Contents(cluster);
-        volume = contents.create("v", "pool", chunks, CHUNK_BLOCKS * Sizes.BLOCK_BYTES);
+        volume = contents.create("v", "pool", chunks, chunkBlocks * Sizes.BLOCK_BYTES);
         setCode(code, 1);
         encode();
-        assertThat(stripe(chunks - 1).liveBlocks()).isEqualTo(CHUNK_BLOCKS);
+        assertThat(map(chunks - 1).space().liveBytes()).isEqualTo((long) chunkBlocks * Sizes.BLOCK_BYTES);
     }
 
     void run(int seconds) {
@@ -150,7 +148,20 @@ final class CodedCluster {
                 .node();
     }
 
-    void corrupt(int fragment, int row) {
+    void corruptMap() {
+ cluster.liveReplicas(group()).forEach(disk -> disk.corrupt(mapId(0), 0));
+}
+
+/** A member that is not the primary. */
+NodeId secondary() {
+ return group().members().keySet().stream().filter(node -> !node.equals(group().primary())).findFirst().orElseThrow();
+}
+
+List<NodeId> nonMembers() {
+ return cluster.nodes().stream().filter(node -> !group().members().containsKey(node)).toList();
+}
+
+void corrupt(int fragment, int row) {
         disk(holder(fragment))
                 .corrupt(mapId(0).in(stripe(0).fragments().get(fragment).number()), row);
     }

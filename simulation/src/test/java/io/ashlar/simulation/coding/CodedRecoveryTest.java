@@ -34,10 +34,7 @@ final class CodedRecoveryTest {
         var coded = new CodedCluster(5, "2+1", 1);
         NodeId lost = coded.group().primary();
         NodeId stale =
-                coded.group().members().keySet().stream()
-                        .filter(node -> !node.equals(lost))
-                        .findFirst()
-                        .orElseThrow();
+                coded.secondary();
         List<Fragment> named = coded.stripe(0).fragments();
         coded.cluster.kill(stale);
         coded.run(5);

@@ -89,6 +89,7 @@ final class DamagedStripesTest {
         away.forEach(node -> coded.disk(node).fail("unplugged"));
         coded.run(20);
         assertThat(coded.lostBlocks()).isNotEmpty();
+ assertThat(coded.health().conditions()).filteredOn(condition -> condition.code().equals("DEVICE_FAILED")).hasSize(2).allMatch(condition -> condition.remedy().contains("do not replace"));
         assertThat(coded.said(HealthCode.BLOCKS_LOST)).hasSize(1);
 
         for (NodeId node : away) {
@@ -131,63 +132,4 @@ final class DamagedStripesTest {
         assertThat(coded.said(HealthCode.FRAGMENTS_UNAVAILABLE)).isEmpty();
     }
 
-    @Test
-    void aLostMapCostsItsEncodedBlocksAndNothingThatIsWrittenLater() {
-        var coded = new CodedCluster(4, "2+1", 1);
-        List<NodeId> members = List.copyOf(coded.group().members().keySet());
-        coded.disk(members.get(0)).corrupt(coded.mapId(0), 0);
-        coded.replaceDisk(members.get(1));
-        coded.awaitEnd();
-        assertThat(coded.said(HealthCode.BLOCKS_LOST))
-                .containsExactly("volume v: 256 blocks have no intact copy, in bytes 0-1048575");
-
-        coded.contents.write(coded.volume, 0, 200);
-        coded.encode();
-
-        assertThat(coded.lostBlocks())
-                .containsExactlyElementsOf(IntStream.range(200, 256).boxed().toList());
-        assertThat(coded.map(0).space().liveBytes()).isEqualTo(200 * Sizes.BLOCK_BYTES);
-    }
-
-    @Test
-    void aMapThatIsLostUnnoticedCostsNoLayerThatWasFrozenSince() {
-        var coded = new CodedCluster(4, "2+1", 1);
-        coded.setCode("2+1", 3600);
-        coded.contents.write(coded.volume, 0, 5);
-        coded.contents.snapshot(coded.volume);
-        coded.contents.write(coded.volume, 5, 5);
-        coded.contents.snapshot(coded.volume);
-        coded.cluster.liveReplicas(coded.group()).forEach(disk -> disk.corrupt(coded.mapId(0), 0));
-
-        coded.scrub();
-
-        assertThat(coded.lostBlocks())
-                .containsExactlyElementsOf(IntStream.range(10, 256).boxed().toList());
-    }
-
-    @Test
-    void aMapIsNotGivenUpWhileAReplicaThatHasItIsDown() {
-        var coded = new CodedCluster(4, "2+1", 1);
-        NodeId away =
-                coded.group().members().keySet().stream()
-                        .filter(node -> !node.equals(coded.group().primary()))
-                        .findFirst()
-                        .orElseThrow();
-        // The catch-up trusts what the replica knew to be committed.
-        coded.contents.write(coded.volume, 0, 1);
-        coded.contents.write(coded.volume, 0, 1);
-        coded.cluster.kill(away);
-        coded.run(5);
-        coded.disk(coded.group().primary()).corrupt(coded.mapId(0), 0);
-        coded.cluster.scrub();
-        coded.run(5);
-        assertThat(coded.said(HealthCode.BLOCKS_LOST)).hasSize(1);
-
-        coded.cluster.restart(away);
-        coded.awaitEnd();
-        coded.run(3);
-
-        assertThat(coded.lostBlocks()).isEmpty();
-        assertThat(coded.said(HealthCode.BLOCKS_LOST)).isEmpty();
-    }
 }

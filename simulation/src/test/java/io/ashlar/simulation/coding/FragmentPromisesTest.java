@@ -1,5 +1,6 @@
 package io.ashlar.simulation.coding;
 
+import io.ashlar.simulation.world.SimDisk;
 import static io.ashlar.simulation.world.SimWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,10 +21,7 @@ final class FragmentPromisesTest {
     void aNodeOnAnOlderImageCountsOnlyWhenItsFragmentsAreRebuilt() {
         var coded = new CodedCluster(3, "2+1", 2);
         NodeId old =
-                coded.cluster.nodes().stream()
-                        .filter(node -> !coded.group().members().containsKey(node))
-                        .findFirst()
-                        .orElseThrow();
+                coded.nonMembers().getFirst();
         NodeId other = coded.group().primary();
         var image = Map.of(coded.disk(old), coded.disk(old).image());
         coded.contents.write(coded.volume, 0, 2 * CodedCluster.CHUNK_BLOCKS);
@@ -48,6 +46,58 @@ final class FragmentPromisesTest {
                 .isTrue();
         coded.cluster.kill(other);
         assertThat(coded.lostBlocks()).isEmpty();
+    }
+
+    @Test
+    void aPoolThatWasDecodedInBetweenIsVerifiedAgain() {
+        var coded = new CodedCluster(3, "2+1", 2);
+        NodeId old = coded.nonMembers().getFirst();
+        coded.cluster.kill(old);
+        coded.cluster.restart(old);
+        coded.awaitEnd();
+        coded.setCode("none", 1);
+        coded.awaitEnd();
+        var image = Map.of(coded.disk(old), coded.disk(old).image());
+        coded.setCode("2+1", 1);
+        coded.encode();
+
+        coded.cluster.putBack(old, image);
+        coded.cluster.restart(old);
+        coded.awaitEnd();
+
+        assertThat(coded.fragmentsOn(old)).isEqualTo(2);
+    }
+
+    @Test
+    void aDrainThatLacksADomainDoesNotTakeThatOfALostFragment() {
+        var coded = new CodedCluster(CodedCluster.shape(3, 2, 2), "2+1", 1, CodedCluster.CHUNK_BLOCKS);
+        NodeId hit = coded.holder(2);
+        coded.cluster.drain(coded.holder(0));
+        coded.run(5);
+        coded.cluster.workingDisk(coded.stripe(0).fragments().get(2).device()).orElseThrow().fail("I/O error");
+        coded.run(15);
+
+        coded.cluster.kill(hit);
+
+        assertThat(coded.lostBlocks()).isEmpty();
+    }
+
+    @Test
+    void absentFragmentsAreNotRebuiltIntoTheHeadroom() {
+        var coded = new CodedCluster(3, "2+1", 1);
+        NodeId old = coded.nonMembers().getFirst();
+        SimDisk disk = coded.disk(old);
+        var image = Map.of(disk, disk.image());
+        coded.contents.freeze(coded.contents.create("w", "pool", 48, 1 << 16));
+        coded.run(8);
+
+        coded.cluster.putBack(old, image);
+        disk.limitTo(SimDisk.UNLIMITED - disk.availableBlocks() + 200);
+        coded.cluster.restart(old);
+        coded.run(20);
+
+        assertThat(disk.availableBlocks()).isPositive();
+        assertThat(coded.health().failuresSurvived()).containsEntry("pool", 0);
     }
 
     @Test
@@ -87,7 +137,7 @@ final class FragmentPromisesTest {
 
     @Test
     void aCodeThatIsStrongerThanItsReplicasPromisesNoMoreThanThose() {
-        var coded = new CodedCluster(6, 2, "4+2", 1, FormatVersion.NEWEST.number());
+        var coded = new CodedCluster(CodedCluster.shape(6, 1, 2), "4+2", 1, CodedCluster.CHUNK_BLOCKS);
         coded.cluster.kill(coded.group().primary());
         coded.run(5);
 

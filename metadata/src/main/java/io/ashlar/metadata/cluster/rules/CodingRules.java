@@ -189,28 +189,22 @@ final class CodingRules {
                     Reason.STALE,
                     command.process() + " is not registered; report again when it is");
         }
-        PoolCoding coding = pool.coding();
-        Collection<PgConfig> groups = state.groupsOf(pool.id());
-        return applied(
-                step,
-                pool.with(
-                        pool.inventory()
-                                .adapted(coding, coding, state.nodes(), groups)
-                                .reported(node, command.seals(), coding.layout(), groups)));
+        Pool adapted = adapted(step, pool, pool.coding());
+        return applied(step, adapted.with(adapted.inventory().reported(node, command.seals(), pool.coding().layout(), state.groupsOf(pool.id()))));
     }
 
     private static Result applied(Step step, Pool pool, PoolCoding coding) {
+        return applied(step, adapted(step, pool, coding));
+    }
+
+    /** The first inventory gives the holders their slots, and so the fragments other places. */
+    private static Pool adapted(Step step, Pool pool, PoolCoding coding) {
+        if (!step.isVersion4()) {
+            return pool.with(coding);
+        }
         ControlState state = step.state();
-        FragmentInventory inventory =
-                step.isVersion4()
-                        ? pool.inventory()
-                                .adapted(
-                                        pool.coding(),
-                                        coding,
-                                        state.nodes(),
-                                        state.groupsOf(pool.id()))
-                        : pool.inventory();
-        return applied(step, pool.with(coding).with(inventory));
+        return pool.with(pool.inventory().holders().isEmpty() ? coding.unbalanced() : coding)
+                .with(pool.inventory().adapted(pool.coding(), coding, state.nodes(), state.groupsOf(pool.id())));
     }
 
     private static Result applied(Step step, Pool pool) {

@@ -1,11 +1,13 @@
 package io.ashlar.replication.group.coding;
 
+import java.util.Optional;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.Sizes;
 import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.GroupDamage.Kind;
+import io.ashlar.metadata.cluster.GroupDamage.MapLoss;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.coding.StripeMap;
@@ -47,10 +49,14 @@ final class ChunkCheck {
      */
     record Result(
             StripeCheck check,
-            List<GroupDamage.Range> ranges,
-            boolean isConclusive,
-            boolean conforms,
-            boolean hasRemnants) {}
+            List<GroupDamage.Range> ranges, Optional<MapLoss> mapLoss, boolean isConclusive, boolean conforms, boolean hasRemnants) {}
+
+/**
+ * What earlier checks have found.
+ *
+ * @param lost the chunk's blocks that may be lost
+ */
+record Former(BitSet lost, Optional<MapLoss> mapLoss) {}
 
     private static final StripeCheck NOTHING = new StripeCheck(0, 0, 0, List.of());
 
@@ -59,12 +65,14 @@ final class ChunkCheck {
     private final Encoding encoding;
     private final ChunkId id;
     private final boolean inspectsReplicas;
+private final Former former;
     private final Consumer<Result> done;
 
     /** What follows when the chunk is unlocked. */
     private Runnable next = () -> {};
 
     private StripeCheck total = NOTHING;
+private Optional<MapLoss> mapLoss = Optional.empty();
     private boolean hasReplacedMap;
     private boolean hasSearched;
     private boolean hasSalvaged;
@@ -74,8 +82,8 @@ final class ChunkCheck {
             BlockRepair repair,
             Encoding encoding,
             ChunkId id,
-            boolean inspectsReplicas,
-            Consumer<Result> done) {
+            boolean inspectsReplicas, Former former, Consumer<Result> done) {
+this.former = former;
         this.term = term;
         this.repair = repair;
         this.encoding = encoding;
@@ -91,10 +99,7 @@ final class ChunkCheck {
                 next =
                         () ->
                                 done.accept(
-                                        new Result(
-                                                total,
-                                                List.of(),
-                                                true,
+                                        new Result(total, List.of(), Optional.empty(), true,
                                                 chunk.mapBlocks() == 0,
                                                 false));
                 unlock.accept(0);
@@ -111,6 +116,7 @@ final class ChunkCheck {
                             replaceMap(chunk, volume, replicas, damage, unlock);
                         } else {
                             term.maps.presume(id, null);
+mapLoss = Optional.empty();
                             repairStripes(chunk, volume, damage, unlock);
                         }
                     };
@@ -132,45 +138,27 @@ final class ChunkCheck {
                 () -> next.run());
     }
 
-    private void replaceMap(
-            ChunkIndex chunk,
-            VolumeRecord volume,
-            ReplicaInspection replicas,
-            ChunkDamage damage,
-            LongConsumer unlock) {
-        BiConsumer<@Nullable StripeMap, Boolean> then =
-                (tombstones, isStored) -> {
-                    if (isStored && !hasReplacedMap) {
-                        hasReplacedMap = true;
-                        next = this::start;
-                    } else if (tombstones != null) {
-                        damage.add(Kind.LOST, tombstones.blocks(), 0);
-                        finishWith(chunk.with(tombstones), volume, damage, true, false, false);
-                    } else {
-                        long blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
-                        var whole =
-                                new GroupDamage.Range(
-                                        Kind.UNAVAILABLE,
-                                        id.volume(),
-                                        id.index() * blocks,
-                                        (id.index() + 1) * blocks,
-                                        blocks,
-                                        true,
-                                        0);
-                        next =
-                                () ->
-                                        done.accept(
-                                                new Result(
-                                                        total,
-                                                        List.of(whole),
-                                                        false,
-                                                        false,
-                                                        false));
-                    }
-                    unlock.accept(0);
-                };
+    private void replaceMap(ChunkIndex chunk, VolumeRecord volume, ReplicaInspection replicas, ChunkDamage damage, LongConsumer unlock) {
+        MapLoss loss = former.mapLoss().orElse(new MapLoss(id.volume(), id.index(), volume.layer(), !former.lost().isEmpty()));
+        mapLoss = Optional.of(loss);
+        var lostMap = new LostMap(term, chunk, volume, replicas.ofFirstLayer(), loss.layer(), loss.followsLoss() ? former.lost() : new BitSet());
+        BiConsumer<@Nullable StripeMap, Boolean> then = (tombstones, isStored) -> {
+            if (isStored && !hasReplacedMap) {
+                hasReplacedMap = true;
+                next = this::start;
+            } else if (tombstones != null) {
+                // Tombstones that do not fit in a map are presumed again in every term.
+                damage.add(Kind.LOST, tombstones.blocks(), 0);
+                finishWith(chunk.with(tombstones), volume, damage, true, lostMap.isFinal(), true);
+            } else {
+                long blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
+                var whole = new GroupDamage.Range(Kind.UNAVAILABLE, id.volume(), id.index() * blocks, (id.index() + 1) * blocks, blocks, true, 0);
+                next = () -> done.accept(new Result(total, List.of(whole), mapLoss, false, false, false));
+            }
+            unlock.accept(0);
+        };
         if (term.isVersion4()) {
-            new LostMap(term, chunk, volume, replicas.ofFirstLayer()).replace(then);
+            lostMap.replace(then);
         } else {
             then.accept(null, false);
         }
@@ -238,10 +226,7 @@ final class ChunkCheck {
                         damage.ranges(
                                 id,
                                 blocks,
-                                unseenBy.apply(List.of(present.layers().layers(present.id())))),
-                        isConclusive,
-                        conforms,
-                        hasRemnants);
+                                unseenBy.apply(List.of(present.layers().layers(present.id())))), mapLoss, isConclusive, conforms, hasRemnants);
         next =
                 () -> {
                     if (hasGarbage) {

@@ -1,10 +1,13 @@
 package io.ashlar.replication.group.coding;
 
+import io.ashlar.replication.group.blocks.StripeMaps;
+import java.util.Optional;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.Sizes;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.GroupDamage.Kind;
+import io.ashlar.metadata.cluster.GroupDamage.MapLoss;
 import io.ashlar.metadata.cluster.GroupDamage.Range;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
@@ -49,7 +52,8 @@ final class DamageWatch {
     /** A chunk with damage. */
     private static final class Entry {
         List<Range> ranges = List.of();
-        BitSet lost = new BitSet();
+        Optional<MapLoss> mapLoss = Optional.empty();
+BitSet lost = new BitSet();
         long checkedNanos;
         long pauseNanos;
     }
@@ -87,7 +91,7 @@ final class DamageWatch {
                     new GroupWalk(
                             term,
                             null,
-                            chunk -> inherited.isPartial() || !inheritedIn(chunk).isEmpty());
+                            chunk -> inherited.isPartial() || !inheritedIn(chunk).isEmpty() || inherited.maps().stream().anyMatch(map -> idOf(map).equals(chunk)));
         }
     }
 
@@ -225,15 +229,32 @@ final class DamageWatch {
         run(id, entries.containsKey(id) || !inheritedIn(id).isEmpty(), done);
     }
 
-    private void run(ChunkId id, boolean inspectsReplicas, Consumer<ChunkCheck.Result> done) {
+    private List<Range> formerRanges(ChunkId id) {
+  Entry entry = entries.get(id);
+  return entry != null ? entry.ranges : inheritedIn(id);
+}
+
+private ChunkCheck.Former former(ChunkId id) {
+  Entry entry = entries.get(id);
+  BitSet lost = lostBlocks(id, formerRanges(id));
+  VolumeRecord volume = term.group.resident(id.volume());
+  if (entry == null && inherited.isPartial() && volume != null) {
+    lost.set(0, volume.chunkBytes() / Sizes.BLOCK_BYTES);
+  }
+  return new ChunkCheck.Former(lost, entry != null ? entry.mapLoss : inherited.maps().stream().filter(map -> idOf(map).equals(id) ).findFirst());
+}
+
+private static ChunkId idOf(MapLoss map) {
+  return StripeMaps.idOf(map.volume(), map.index());
+}
+
+private void run(ChunkId id, boolean inspectsReplicas, Consumer<ChunkCheck.Result> done) {
         new ChunkCheck(
                         term,
                         repair,
                         encoding,
-                        id,
-                        inspectsReplicas,
-                        result -> {
-                            if (inspectsReplicas && !result.ranges().isEmpty()) {
+                        id, inspectsReplicas, former(id), result -> {
+                            if (inspectsReplicas && (!result.ranges().isEmpty() || result.mapLoss().isPresent())) {
                                 term.suspects
                                         .reported()
                                         .remove(id); // The check's own reads have reported it.
@@ -250,10 +271,16 @@ final class DamageWatch {
 
     private void note(ChunkId id, ChunkCheck.Result result) {
         Entry entry = entries.getOrDefault(id, new Entry());
-        List<Range> former = entries.containsKey(id) ? entry.ranges : inheritedIn(id);
-        // What a silent device was known to lack, it still lacks.
-        entry.ranges =
-                result.isConclusive() || !result.ranges().isEmpty() ? result.ranges() : former;
+        List<Range> former = formerRanges(id);
+        List<Range> ranges = new ArrayList<>(result.ranges());
+        if (!result.isConclusive()) {
+            // What a silent device was known to lack, it still lacks.
+            former.stream().filter(range -> range.kind() == Kind.LOST || result.ranges().isEmpty())
+                    .filter(range -> result.ranges().stream().noneMatch(found -> found.covers(range)))
+                    .forEach(ranges::add);
+        }
+        entry.ranges = GroupDamage.joined(ranges, GroupDamage.RANGES_MAX);
+        entry.mapLoss = result.mapLoss();
         BitSet gone = entry.lost;
         entry.lost = lostBlocks(id, entry.ranges);
         gone.andNot(entry.lost);
@@ -270,9 +297,13 @@ final class DamageWatch {
                         2 * entry.pauseNanos,
                         PAUSE_NANOS_MIN,
                         isFinal ? LOSS_PAUSE_NANOS_MAX : PAUSE_NANOS_MAX);
-        entries.compute(id, (_, _) -> entry.ranges.isEmpty() ? null : entry);
-        term.suspects.setKnown(id, !entry.ranges.isEmpty());
-        if (!entry.ranges.isEmpty() || !former.isEmpty()) {
+        boolean isDamaged = !entry.ranges.isEmpty() || entry.mapLoss.isPresent();
+ boolean wasDamaged = entries.containsKey(id) || !former.isEmpty();
+ entries.compute(id, (_, _) -> isDamaged ? entry : null);
+ term.suspects.setKnown(id, isDamaged);
+ List<MapLoss> unchecked = inherited.maps().stream().filter(map -> !idOf(map).equals(id)).toList();
+ if (isDamaged || wasDamaged || !unchecked.equals(inherited.maps())) {
+ inherited = new GroupDamage(inherited.ranges(), inherited.isPartial(), unchecked);
             summary = null;
             term.group.markActive();
         }
@@ -321,7 +352,7 @@ final class DamageWatch {
                             .limit(countMax)
                             .toList();
         }
-        summary = new GroupDamage(kept, inherited.isPartial() || kept.size() < joined.size());
+        summary = new GroupDamage(kept, inherited.isPartial() || kept.size() < joined.size(), Stream.concat(inherited.maps().stream(), entries.values().stream().flatMap(entry -> entry.mapLoss.stream())).limit(countMax).toList());
         return summary;
     }
 }

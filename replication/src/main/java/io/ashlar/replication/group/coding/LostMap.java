@@ -1,5 +1,7 @@
 package io.ashlar.replication.group.coding;
 
+import java.util.Comparator;
+import java.util.TreeSet;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
@@ -32,18 +34,27 @@ final class LostMap {
     private final CodingTerm term;
     private final ChunkIndex chunk;
     private final VolumeRecord volume;
-    private final BitSet ofFirstLayer;
+    private final NavigableMap<Long, BitSet> replicated;
+private final BitSet lostBefore;
+
+/** The newest layer when the loss was found. */
+private final long firstUnencoded;
+
     private final int chunkBlocks;
 
     /**
      * @param ofFirstLayer the replicated blocks of the first layer
+     * @param lostBefore the blocks that were lost before the map
      */
-    LostMap(CodingTerm term, ChunkIndex chunk, VolumeRecord volume, BitSet ofFirstLayer) {
+    LostMap(CodingTerm term, ChunkIndex chunk, VolumeRecord volume, BitSet ofFirstLayer, long firstUnencoded, BitSet lostBefore) {
         this.term = term;
         this.chunk = chunk;
         this.volume = volume;
-        this.ofFirstLayer = ofFirstLayer;
+        this.firstUnencoded = firstUnencoded;
+        this.lostBefore = lostBefore;
         chunkBlocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
+        replicated = new TreeMap<>(chunk.replicated().above());
+        replicated.put(ChunkId.FIRST_LAYER, ofFirstLayer);
     }
 
     /**
@@ -57,121 +68,93 @@ final class LostMap {
             return;
         }
         var search = new FragmentSearch(term, chunk.id());
-        search.list(
-                term.group.coding().holders().keySet(),
-                () ->
-                        search.describe(
-                                StripeMap.EMPTY,
-                                found -> {
-                                    Pool pool =
-                                            Objects.requireNonNull(
-                                                    term.group.view().pools().get(volume.pool()));
-                                    var answered =
-                                            new FragmentRedundancy(
-                                                    pool,
-                                                    term.group.view().nodes(),
-                                                    (_, device) -> search.hasAnswered(device));
-                                    boolean isSilent =
-                                            pool.coding().holders().keySet().stream()
-                                                    .anyMatch(device ->
-                                                            !search.hasAnswered(device)
-                                                                    && term.environment
-                                                                                    .coding()
-                                                                                    .fragments()
-                                                                                    .nodeOf(device)
-                                                                            != null);
-                                    if (answered.isExceeded() && isSilent) {
-                                        done.accept(null, false);
-                                        return;
-                                    }
-                                    // Every stripe has shown a fragment, unless one has lost them
-                                    // all.
-                                    boolean areAllFound =
-                                            search.areAllDescribed()
-                                                    && !found.isEmpty()
-                                                    && !answered.isExceeded()
-                                                    && !hasRecordedLoss(pool);
-                                    StripeMap tombstones =
-                                            tombstones(
-                                                    areAllFound
-                                                            ? new StripeMap(found).blocks()
-                                                            : topLayers());
-                                    term.maps.presume(chunk.id(), tombstones);
-                                    store(tombstones, done);
-                                }));
+        search.list(term.group.coding().holders().keySet(), () -> search.describe(StripeMap.EMPTY, found -> {
+            Pool pool = term.group.view().pools().get(volume.pool());
+            boolean mayMissStripes = pool == null || new FragmentRedundancy(pool, term.group.view().nodes(), (_, device) -> search.hasAnswered(device)).isExceeded();
+            boolean isSilent = term.group.coding().holders().keySet().stream()
+                    .anyMatch(device -> !search.hasAnswered(device) && term.environment.coding().fragments().nodeOf(device) != null);
+            if (mayMissStripes && isSilent) {
+                done.accept(null, false);
+                return;
+            }
+            BitSet undescribed = (BitSet) lostBefore.clone();
+            if (mayMissStripes || found.isEmpty() || !search.areAllDescribed()) {
+                undescribed.set(0, chunkBlocks);
+            }
+            NavigableMap<Long, BitSet> lost = new StripeMap(found).blocks();
+            lost.tailMap(firstUnencoded).clear();
+            lost.forEach((layer, blocks) -> blocks.andNot(replicatedIn(layer)));
+            hide(undescribed, lost);
+            StripeMap tombstones = tombstones(lost);
+            term.maps.presume(chunk.id(), tombstones);
+            store(tombstones, done);
+        }));
     }
 
-    /** An earlier loss may have left a stripe, or a tombstone, without any fragment. */
-    private boolean hasRecordedLoss(Pool pool) {
-        GroupDamage damage = pool.damage().of(term.group.id());
-        long first = chunk.id().index() * chunkBlocks;
-        return damage.isPartial()
-                || damage.ranges().stream()
-                        .anyMatch(range ->
-                                range.kind() == GroupDamage.Kind.LOST
-                                        && range.volume().equals(volume.id())
-                                        && range.first() < first + chunkBlocks
-                                        && first < range.end());
+    private BitSet replicatedIn(long layer) {
+        return replicated.getOrDefault(layer, new BitSet());
     }
 
     /**
-     * All blocks of the newest frozen layer of each reader's spans. These hide the layers below.
+     * Blocks that may have been encoded in any layer must fail for every reader, unless its newest
+     * layer that was frozen then has them. Older readers go first, since later ones often find their
+     * marks.
      */
-    private NavigableMap<Long, BitSet> topLayers() {
-        NavigableMap<Long, BitSet> blocks = new TreeMap<>();
-        for (List<LayerSpan> reader : term.group.readersOf(volume).spans()) {
+    private void hide(BitSet undescribed, NavigableMap<Long, BitSet> lost) {
+        List<List<LayerSpan>> readers = term.group.readersOf(volume).spans().stream()
+                .map(reader -> reader.stream().filter(span -> span.first() < firstUnencoded).toList())
+                .filter(reader -> !reader.isEmpty())
+                .sorted(Comparator.comparingLong(reader -> reader.getFirst().last()))
+                .toList();
+        for (List<LayerSpan> reader : readers) {
+            long top = Math.min(reader.getFirst().last(), firstUnencoded - 1);
+            BitSet exposed = (BitSet) undescribed.clone();
+            exposed.andNot(replicatedIn(top));
+            BitSet unresolved = (BitSet) exposed.clone();
+            TreeSet<Long> layers = new TreeSet<>(lost.keySet());
+            layers.addAll(replicated.keySet());
             for (LayerSpan span : reader) {
-                long top = Math.min(span.last(), volume.layer() - 1);
-                if (top >= span.first()) {
-                    blocks.computeIfAbsent(top, _ -> new BitSet()).set(0, chunkBlocks);
+                unresolved.clear(Math.min(chunkBlocks, span.seenOf(chunk.id().index())), chunkBlocks);
+                for (long layer : layers.subSet(span.first(), true, Math.min(span.last(), top), true).descendingSet()) {
+                    BitSet marked = (BitSet) unresolved.clone();
+                    marked.and(lost.getOrDefault(layer, new BitSet()));
+                    exposed.andNot(marked);
+                    unresolved.andNot(marked);
+                    unresolved.andNot(replicatedIn(layer));
                 }
             }
+            if (!exposed.isEmpty()) {
+                lost.computeIfAbsent(top, _ -> new BitSet()).or(exposed);
+            }
         }
-        return blocks;
     }
 
     private StripeMap tombstones(NavigableMap<Long, BitSet> blocks) {
         List<Stripe> stripes = new ArrayList<>();
-        blocks.headMap(volume.layer())
-                .forEach((layer, lost) -> {
-                    lost.andNot(
-                            layer == ChunkId.FIRST_LAYER
-                                    ? ofFirstLayer
-                                    : chunk.replicated().above().getOrDefault(layer, new BitSet()));
-                    for (int from = 0; from < lost.length(); from += TOMBSTONE_BLOCKS) {
-                        int start = from;
-                        List<Stripe.Extent> extents =
-                                BlockRange.runs(
-                                                chunk.id(),
-                                                lost.get(from, from + TOMBSTONE_BLOCKS),
-                                                TOMBSTONE_BLOCKS)
-                                        .stream()
-                                        .map(run ->
-                                                new Stripe.Extent(
-                                                        layer, start + run.first(), run.count(), 0))
-                                        .toList();
-                        if (!extents.isEmpty()) {
-                            stripes.add(Stripe.tombstone(extents));
-                        }
-                    }
-                });
+        blocks.forEach((layer, lost) -> {
+            for (int from = 0; from < lost.length(); from += TOMBSTONE_BLOCKS) {
+                int start = from;
+                List<Stripe.Extent> extents = BlockRange.runs(chunk.id(), lost.get(from, from + TOMBSTONE_BLOCKS), TOMBSTONE_BLOCKS).stream()
+                        .map(run -> new Stripe.Extent(layer, start + run.first(), run.count(), 0)).toList();
+                if (!extents.isEmpty()) {
+                    stripes.add(Stripe.tombstone(extents));
+                }
+            }
+        });
         return new StripeMap(stripes);
     }
 
     /** While the group lacks a replica, that one may return with the map intact. */
+    boolean isFinal() {
+        Pool pool = term.group.view().pools().get(volume.pool());
+        return pool != null && term.primary.config().members().size() >= pool.replicas() && term.mayChange(chunk.id());
+    }
+
     private void store(StripeMap tombstones, BiConsumer<@Nullable StripeMap, Boolean> done) {
-        BooleanSupplier mayStore =
-                () -> {
-                    Pool pool = term.group.view().pools().get(volume.pool());
-                    return pool != null
-                            && term.primary.config().members().size() >= pool.replicas()
-                            && term.mayChange(chunk.id());
-                };
-        if (!mayStore.getAsBoolean() || !StripeMapCodec.fits(tombstones, chunkBlocks)) {
+        if (isFinal() && StripeMapCodec.fits(tombstones, chunkBlocks)) {
+            term.maps.replace(chunk, tombstones, this::isFinal, isStored -> done.accept(tombstones, isStored));
+        } else {
             done.accept(tombstones, false);
-            return;
         }
-        term.maps.replace(
-                chunk, tombstones, mayStore, isStored -> done.accept(tombstones, isStored));
     }
 }

@@ -183,7 +183,7 @@ final class StripeAudit {
             examine(running, id, done);
         } else if (!isOutdated(chunk)
                 || !term.mayWork()
-                || (term.group.coding().code().isEmpty() && !term.primary.hasHeadroom())) {
+                || (term.group.coding().code().isEmpty() && !mayDecode())) {
             place(running, chunk, done);
         } else {
             encoding.code(
@@ -205,7 +205,12 @@ final class StripeAudit {
         }
     }
 
-    private boolean isOutdated(ChunkIndex chunk) {
+    /** Before format version 4, only the free percentage of other nodes' fullest devices is known. */
+ private boolean mayDecode() {
+   return term.primary.hasHeadroom() && (term.isVersion4() || term.environment.freePercent().getAsInt() >= PoolCoding.LOW_SPACE_PERCENT);
+ }
+
+ private boolean isOutdated(ChunkIndex chunk) {
         return chunk.map().stripes().stream().anyMatch(term::isOutdated);
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.replication.group.coding;
 
+import io.ashlar.common.NodeId;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.DeviceId;
@@ -42,6 +43,10 @@ final class StripeRepair {
     private final boolean balances;
     private final List<Stripe> stripes;
     private final Set<Fragment> damaged = new HashSet<>();
+
+/** Those of them that still take space. */
+private final Set<Fragment> corrupt = new HashSet<>();
+
 
     /** The fragments whose devices a node lists, and which did not answer. */
     private final Set<Fragment> silent = new HashSet<>();
@@ -193,7 +198,10 @@ final class StripeRepair {
                     FragmentClient.BACKGROUND_NANOS,
                     term.group.shard(),
                     reply -> {
-                        if (reply.status() == Status.DAMAGED
+                        if (reply.status() == Status.DAMAGED) {
+corrupt.add(fragment);
+}
+if (reply.status() == Status.DAMAGED
                                 || (reply.status() == Status.DONE
                                         && reply.digest() != fragment.digest())) {
                             noteDamage(fragment);
@@ -252,16 +260,21 @@ final class StripeRepair {
                 });
     }
 
-    private void repair(int index, int fragment, Runnable then) {
+    /** Two passes over each stripe: the fragments whose devices are gone, then the others. */
+    private void repair(int index, int step, Runnable then) {
         if (index == stripes.size()) {
             then.run();
             return;
         }
         Stripe stripe = stripes.get(index);
-        Runnable next =
-                fragment + 1 < stripe.code().width()
-                        ? () -> repair(index, fragment + 1, then)
-                        : () -> term.group.shard().execute(() -> repair(index + 1, 0, then));
+        int width = stripe.code().width();
+        int fragment = step % width;
+        Fragment present = stripe.fragments().get(fragment);
+        Runnable next = step + 1 < 2 * width ? () -> repair(index, step + 1, then) : () -> term.group.shard().execute(() -> repair(index + 1, 0, then));
+        if (isGone(present) != (step < width)) {
+            next.run();
+            return;
+        }
         Set<String> domains = otherDomains(stripe, fragment);
         List<Target> candidates =
                 candidates(stripe, fragment).stream()
@@ -292,8 +305,10 @@ final class StripeRepair {
                         return;
                     }
                     movedBytes += blocks.data().length();
-                    writes.willFree(stripe.fragments().get(fragment).device(), blocks.count());
-                    writes.store(
+                    boolean isFreed = (!damaged.contains(present) || corrupt.contains(present)) && term.mayWork();
+ int freed = isFreed ? blocks.count() : 0;
+ writes.willFree(present.device(), freed);
+ writes.store(
                             stripe,
                             fragment,
                             blocks,
@@ -307,9 +322,7 @@ final class StripeRepair {
                                             .replacedFragmentBytes
                                             .add(blocks.data().length());
                                 } else {
-                                    writes.willFree(
-                                            stripe.fragments().get(fragment).device(),
-                                            -blocks.count());
+                                    writes.willFree(present.device(), -freed);
                                 }
                                 next.run();
                             });
@@ -324,12 +337,12 @@ final class StripeRepair {
     private void assess(int from, ChunkDamage damage, Runnable then) {
         for (int index = from; index < stripes.size(); index++) {
             Stripe stripe = stripes.get(index);
-            int corrupt = count(stripe, damaged::contains);
-            int missing = corrupt + count(stripe, this::isGone);
+            int bad = count(stripe, damaged::contains);
+int missing = bad + count(stripe, this::isGone);
             if (stripe.isTombstone()) {
                 remnants.set(index);
                 damage.add(Kind.LOST, stripe.blocksAt(_ -> true), 0);
-            } else if (missing + (corrupt > 0 ? count(stripe, silent::contains) : 0)
+            } else if (missing + (bad > 0 ? count(stripe, silent::contains) : 0)
                     > stripe.code().parity()) {
                 int at = index;
                 term.readRows(
@@ -340,8 +353,8 @@ final class StripeRepair {
                             assess(at + 1, damage, then);
                         });
                 return;
-            } else if (corrupt + untracked(stripe) > 0) {
-                damage.add(Kind.DEGRADED, stripe.blocksAt(_ -> true), corrupt + untracked(stripe));
+            } else if (bad + untracked(stripe) > 0) {
+                damage.add(Kind.DEGRADED, stripe.blocksAt(_ -> true), bad + untracked(stripe));
             }
         }
         then.run();
@@ -398,19 +411,20 @@ final class StripeRepair {
                 : List.of();
     }
 
-    /** The failure domains of the stripe's other fragments, unless their devices are lost. */
+    /**
+     * The failure domains of the stripe's other fragments. That of a lost device is free only for
+     * another lost one: health counts one missing fragment for it, and would overlook a second.
+     */
     private Set<String> otherDomains(Stripe stripe, int fragment) {
         Set<String> domains = new HashSet<>();
+        boolean isLost = isGone(stripe.fragments().get(fragment));
         for (int i = 0; i < stripe.code().width(); i++) {
             DeviceId device = stripe.fragments().get(i).device();
-            NodeRecord node = term.environment.coding().fragments().nodeOf(device);
+            NodeRecord listing = term.environment.coding().fragments().nodeOf(device);
+            NodeId holder = writes.coding.holders().get(device);
+            NodeRecord node = listing != null || isLost || holder == null ? listing : term.group.view().nodes().get(holder);
             if (i != fragment) {
-                writes.coding
-                        .layout()
-                        .find(device)
-                        .map(Target::domain)
-                        .or(() -> Optional.ofNullable(node).map(NodeRecord::failureDomain))
-                        .ifPresent(domains::add);
+                writes.coding.layout().find(device).map(Target::domain).or(() -> Optional.ofNullable(node).map(NodeRecord::failureDomain)).ifPresent(domains::add);
             }
         }
         return domains;

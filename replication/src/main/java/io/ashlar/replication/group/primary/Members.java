@@ -146,20 +146,12 @@ final class Members {
                 || node.classOf(other).equals(node.classOf(member.device()));
     }
 
-    /** Whether all secondaries' devices have their headroom, as last reported. */
+    /** Whether all secondaries' devices have their headroom. They report that from version 4 on. */
     boolean haveHeadroom() {
         PgConfig config = group.view().placementGroups().get(group.id());
-        boolean areNamed = group.view().versions().active() >= 4;
-        return config != null
-                && config.members().values().stream()
-                        .filter(member -> secondaries.containsKey(member.node()))
-                        .allMatch(member ->
-                                areNamed
-                                        ? environment
-                                                .leases()
-                                                .hasHeadroom(member.process(), member.device())
-                                        : environment.leases().freePercent(member.process())
-                                                >= PoolCoding.LOW_SPACE_PERCENT);
+        return config != null && (group.view().versions().active() < 4
+                || config.members().values().stream().filter(member -> secondaries.containsKey(member.node()))
+                        .allMatch(member -> environment.leases().hasHeadroom(member.process(), member.device())));
     }
 
     /** Whether all secondaries' devices are writable, as last reported. */
