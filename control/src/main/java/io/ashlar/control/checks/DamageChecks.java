@@ -123,7 +123,12 @@ final class DamageChecks {
                                 .map(range ->
                                         range.first() * Sizes.BLOCK_BYTES
                                                 + "-"
-                                                + (range.end() * Sizes.BLOCK_BYTES - 1) + (range.blocks() < range.end() - range.first() ? " (only " + range.blocks() + " of these blocks)" : ""))
+                                                + (range.end() * Sizes.BLOCK_BYTES - 1)
+                                                + (range.blocks() < range.end() - range.first()
+                                                        ? " (only "
+                                                                + range.blocks()
+                                                                + " of these blocks)"
+                                                        : ""))
                                 .collect(Collectors.joining(", ")));
     }
 }

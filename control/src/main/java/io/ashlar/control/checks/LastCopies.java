@@ -1,9 +1,9 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.views.HealthRules;
+import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -52,9 +52,18 @@ public final class LastCopies {
                 .map(pool ->
                         "has fragments of pool %s that cannot be rebuilt, since other devices are lost too"
                                 .formatted(pool.name()))
- // A device stops being a holder when the loss is recorded, and may still undo that.
- .or(() -> state.pools().values().stream().filter(pool -> pool.coding().isActive() && !pool.damage().ranges(GroupDamage.Kind.LOST).isEmpty()).findFirst()
-    .map(pool -> "may have fragments of the blocks that pool %s has lost".formatted(pool.name())));
+                // A device stops being a holder when the loss is recorded, and may still undo that.
+                .or(() ->
+                        state.pools().values().stream()
+                                .filter(pool ->
+                                        pool.coding().isActive()
+                                                && !pool.damage()
+                                                        .ranges(GroupDamage.Kind.LOST)
+                                                        .isEmpty())
+                                .findFirst()
+                                .map(pool ->
+                                        "may have fragments of the blocks that pool %s has lost"
+                                                .formatted(pool.name())));
     }
 
     /** The device of a former member is not recorded, and a recovery can use its stale replica. */

@@ -42,11 +42,11 @@ public record FragmentInventory(
      */
     public record Holder(int slot, long incarnation, boolean isVerified, String unit) {
         /** Whether a seal is that of the last process that has reported the device. */
- public boolean isSealedBy(long seal) {
-   return incarnation != NO_PROCESS && incarnation == seal;
- }
+        public boolean isSealedBy(long seal) {
+            return incarnation != NO_PROCESS && incarnation == seal;
+        }
 
- Holder of(long process, boolean verified) {
+        Holder of(long process, boolean verified) {
             return new Holder(slot, process, verified, unit);
         }
 
@@ -70,24 +70,26 @@ public record FragmentInventory(
         return isReported(node, device) && holders.getOrDefault(device, UNKNOWN).isVerified;
     }
 
-    /** The devices that a round verifies. */
-    public Set<DeviceId> unverified(FragmentLayout layout) {
-        return layout.targets().stream()
-                .map(Target::device)
-                .filter(device -> !holders.getOrDefault(device, UNKNOWN).isVerified)
-                .collect(Collectors.toCollection(TreeSet::new));
+    /**
+     * The devices that a round verifies: those that a process has reported without a valid seal.
+     */
+    public Set<DeviceId> unverified() {
+        Set<DeviceId> devices = new TreeSet<>();
+        holders.forEach((device, holder) -> {
+            if (holder.incarnation != NO_PROCESS && !holder.isVerified) {
+                devices.add(device);
+            }
+        });
+        return devices;
     }
 
     /** Follows a change of the pool's coding. A device that was no holder has no fragments. */
     public FragmentInventory adapted(
-            PoolCoding former,
-            PoolCoding coding,
-            Map<NodeId, NodeRecord> nodes,
-            Collection<PgConfig> groups) {
+            PoolCoding former, PoolCoding coding, Map<NodeId, NodeRecord> nodes) {
         if (!coding.isActive()) {
-// A primary would take a repeated number for the round that it has done.
-return new FragmentInventory(NONE.holders, round, GroupSet.EMPTY, false);
-}
+            // A primary would take a repeated number for the round that it has done.
+            return new FragmentInventory(NONE.holders, round, GroupSet.EMPTY, false);
+        }
         TreeMap<DeviceId, Holder> all = new TreeMap<>();
         Map<DeviceId, Target> targets = byDevice(coding.layout());
         Map<DeviceId, Target> formerTargets = byDevice(former.layout());
@@ -127,15 +129,8 @@ return new FragmentInventory(NONE.holders, round, GroupSet.EMPTY, false);
                     all.put(device, holder.at(keepsSlot ? holder.slot : -1, unit));
                 });
         assignSlots(all, coding.layout());
-        var adapted =
-                new FragmentInventory(
-                        all,
-                        round,
-                        unchecked,
-                        hasRemnants && coding.revision() == former.revision());
-        return unverified(former.layout()).containsAll(adapted.unverified(coding.layout()))
-                ? adapted
-                : adapted.withNewRound(groups);
+        return new FragmentInventory(
+                all, round, unchecked, hasRemnants && coding.revision() == former.revision());
     }
 
     private static Map<DeviceId, Target> byDevice(FragmentLayout layout) {
@@ -171,10 +166,7 @@ return new FragmentInventory(NONE.holders, round, GroupSet.EMPTY, false);
      * @param seals the incarnation of the process that has sealed each device, if any has
      */
     public FragmentInventory reported(
-            NodeRecord node,
-            Map<DeviceId, Long> seals,
-            FragmentLayout layout,
-            Collection<PgConfig> groups) {
+            NodeRecord node, Map<DeviceId, Long> seals, Collection<PgConfig> groups) {
         TreeMap<DeviceId, Holder> all = new TreeMap<>(holders);
         boolean needsRound = false;
         for (var seal : seals.entrySet()) {
@@ -183,10 +175,9 @@ return new FragmentInventory(NONE.holders, round, GroupSet.EMPTY, false);
             if (holder != null
                     && node.deviceBytes().containsKey(device)
                     && !isReported(node, device)) {
-                boolean isSealed =
-                        holder.isSealedBy(seal.getValue());
+                boolean isSealed = holder.isSealedBy(seal.getValue());
                 all.put(device, holder.of(node.incarnation(), isSealed && holder.isVerified));
-                needsRound |= !isSealed && layout.find(device).isPresent();
+                needsRound |= !isSealed;
             }
         }
         var reported = new FragmentInventory(all, round, unchecked, hasRemnants);
@@ -194,10 +185,10 @@ return new FragmentInventory(NONE.holders, round, GroupSet.EMPTY, false);
     }
 
     /** After a recovery the maps may be older than the fragments, whatever the seals say. */
-    public FragmentInventory recovered(Collection<PgConfig> groups) {
+    public FragmentInventory recovered() {
         TreeMap<DeviceId, Holder> all = new TreeMap<>(holders);
         all.replaceAll((_, holder) -> holder.of(NO_PROCESS, false));
-        return new FragmentInventory(all, round, unchecked, hasRemnants).withNewRound(groups);
+        return new FragmentInventory(all, round, unchecked, hasRemnants);
     }
 
     private FragmentInventory withNewRound(Collection<PgConfig> groups) {
@@ -208,12 +199,12 @@ return new FragmentInventory(NONE.holders, round, GroupSet.EMPTY, false);
                 hasRemnants);
     }
 
-    /** When the last group has reported, the devices of the layout are verified. */
-    public FragmentInventory checked(PgId group, FragmentLayout layout) {
+    /** When the last group has reported, the devices are verified. */
+    public FragmentInventory checked(PgId group) {
         GroupSet left = unchecked.without(group);
         TreeMap<DeviceId, Holder> all = new TreeMap<>(holders);
         if (left.isEmpty() && !unchecked.isEmpty()) {
-            unverified(layout)
+            unverified()
                     .forEach(device ->
                             all.computeIfPresent(
                                     device, (_, holder) -> holder.of(holder.incarnation, true)));

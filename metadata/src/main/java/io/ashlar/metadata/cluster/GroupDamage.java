@@ -80,16 +80,21 @@ public record GroupDamage(List<Range> ranges, boolean isPartial, List<MapLoss> m
     }
 
     /**
- * What was known when a chunk's stripe map was found to be lost.
- *
- * @param layer the volume's newest layer then; no block from there on is encoded
- * @param followsLoss whether the chunk had lost blocks already, of which no fragment may be left
- */
- public record MapLoss(VolumeId volume, long index, long layer, boolean followsLoss) {}
+     * What was known when a chunk's stripe map was found to be lost.
+     *
+     * @param layer the volume's newest layer then; no block from there on is encoded
+     * @param followsLoss whether the chunk had lost blocks already, of which no fragment may be
+     *     left
+     */
+    public record MapLoss(VolumeId volume, long index, long layer, boolean followsLoss) {}
 
- public GroupDamage {
- Check.argument(ranges.size() <= RANGES_MAX && maps.size() <= RANGES_MAX, "%s damaged ranges and %s maps", ranges.size(), maps.size());
- maps = List.copyOf(maps);
+    public GroupDamage {
+        Check.argument(
+                ranges.size() <= RANGES_MAX && maps.size() <= RANGES_MAX,
+                "%s damaged ranges and %s maps",
+                ranges.size(),
+                maps.size());
+        maps = List.copyOf(maps);
         ranges = List.copyOf(ranges);
     }
 

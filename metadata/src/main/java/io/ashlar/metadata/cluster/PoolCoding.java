@@ -82,11 +82,11 @@ public record PoolCoding(
     }
 
     /** The same, with a balance due. */
- public PoolCoding unbalanced() {
-   return new PoolCoding(code, coldSeconds, layout, holders, parityMin, false, revision, left);
- }
+    public PoolCoding unbalanced() {
+        return new PoolCoding(code, coldSeconds, layout, holders, parityMin, false, revision, left);
+    }
 
- /** A new revision, which all of these groups have yet to adapt to. */
+    /** A new revision, which all of these groups have yet to adapt to. */
     public PoolCoding revised(
             Optional<ErasureCode> newCode,
             FragmentLayout newLayout,

@@ -123,6 +123,12 @@ final class FragmentPlans {
                 return "pool %s has too few fragments without nodes %s; start them, or give one up with 'ashlar node remove --accept-data-loss'"
                         .formatted(pool.name(), down);
             }
+            if (state.recovery().isOpen()
+                    && !pool.coding().left().isEmpty()
+                    && !pool.damage().ranges(GroupDamage.Kind.LOST).isEmpty()) {
+                return "pool %s has stripes with lost blocks, which wait for 'ashlar recovery finish'"
+                        .formatted(pool.name());
+            }
         }
         return null;
     }

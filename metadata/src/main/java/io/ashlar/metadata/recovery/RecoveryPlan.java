@@ -30,7 +30,6 @@ import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -213,13 +212,13 @@ public final class RecoveryPlan {
                                         Math.max(state.index(), pool.coding().revision() + 1),
                                         state.groupsOf(pool.id()));
                 Versions versions = state.versions();
-                Collection<PgConfig> groups = state.groupsOf(pool.id());
+
                 FragmentInventory inventory =
                         versions.active() < 4
                                 ? pool.inventory()
                                 : pool.inventory()
-                                        .adapted(pool.coding(), coding, state.nodes(), groups)
-                                        .recovered(groups);
+                                        .adapted(pool.coding(), coding, state.nodes())
+                                        .recovered();
                 state =
                         state.withPool(pool.with(coding).with(inventory), List.of())
                                 .withVersions(versions.withActive(Math.max(versions.active(), 3)));

@@ -158,8 +158,14 @@ final class ProtoInventoryCodec {
                         .setPool(group.pool())
                         .setGroup(group.index())
                         .setIsPartial(damage.isPartial());
-        damage.maps().forEach(map -> message.addMapsBuilder().setVolume(map.volume().value()).setIndex(map.index()).setLayer(map.layer()).setFollowsLoss(map.followsLoss()));
-for (GroupDamage.Range range : damage.ranges()) {
+        damage.maps()
+                .forEach(map ->
+                        message.addMapsBuilder()
+                                .setVolume(map.volume().value())
+                                .setIndex(map.index())
+                                .setLayer(map.layer())
+                                .setFollowsLoss(map.followsLoss()));
+        for (GroupDamage.Range range : damage.ranges()) {
             message.addRangesBuilder()
                     .setKind(range.kind().ordinal())
                     .setVolume(range.volume().value())
@@ -179,7 +185,15 @@ for (GroupDamage.Range range : damage.ranges()) {
     private static GroupDamage read(Proto.GroupDamage message) {
         return new GroupDamage(
                 message.getRangesList().stream().map(ProtoInventoryCodec::read).toList(),
-                message.getIsPartial(), message.getMapsList().stream().map(map -> new GroupDamage.MapLoss(new VolumeId(map.getVolume()), map.getIndex(), map.getLayer(), map.getFollowsLoss())).toList());
+                message.getIsPartial(),
+                message.getMapsList().stream()
+                        .map(map ->
+                                new GroupDamage.MapLoss(
+                                        new VolumeId(map.getVolume()),
+                                        map.getIndex(),
+                                        map.getLayer(),
+                                        map.getFollowsLoss()))
+                        .toList());
     }
 
     private static GroupDamage.Range read(Proto.DamagedRange message) {

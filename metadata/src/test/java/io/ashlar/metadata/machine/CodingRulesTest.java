@@ -1,22 +1,22 @@
 package io.ashlar.metadata.machine;
 
-import io.ashlar.metadata.cluster.NodeRecord;
-import java.util.Map;
-import io.ashlar.metadata.state.ControlState;
-import java.util.TreeMap;
-import io.ashlar.metadata.cluster.FragmentInventory;
-import io.ashlar.metadata.cluster.Pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.FragmentInventory;
 import io.ashlar.metadata.cluster.FragmentLayout;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.state.ControlState;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class CodingRulesTest {
@@ -110,8 +110,14 @@ class CodingRulesTest {
         ControlState finalized = old.state().withVersions(old.state().versions().withActive(4));
         NodeRecord node = finalized.nodes().get(new NodeId(1));
 
-        var report = new ClusterCommand.ReportHolders(pool, node.process(), new TreeMap<>(Map.of(Fixture.device(1, 0), 0L)));
-        Pool upgraded = ControlStateMachine.apply(finalized, finalized.index() + 1, report).state().pools().get(pool);
+        var report =
+                new ClusterCommand.ReportHolders(
+                        pool, node.process(), new TreeMap<>(Map.of(Fixture.device(1, 0), 0L)));
+        Pool upgraded =
+                ControlStateMachine.apply(finalized, finalized.index() + 1, report)
+                        .state()
+                        .pools()
+                        .get(pool);
 
         assertThat(upgraded.coding().isBalancing()).isFalse();
         assertThat(upgraded.inventory().unchecked().size()).isEqualTo(upgraded.pgCount());

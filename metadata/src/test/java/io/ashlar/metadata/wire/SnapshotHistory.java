@@ -36,6 +36,7 @@ import io.ashlar.metadata.cluster.FragmentInventory;
 import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.History;
+import io.ashlar.metadata.cluster.GroupSet;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
@@ -161,7 +162,9 @@ final class SnapshotHistory {
             new GroupDamage(
                     List.of(
                             new GroupDamage.Range(
-                                    GroupDamage.Kind.DEGRADED, new VolumeId(1), 2, 9, 4, true, 1)), true, List.of(new GroupDamage.MapLoss(new VolumeId(1), 2, 3, true)));
+                                    GroupDamage.Kind.DEGRADED, new VolumeId(1), 2, 9, 4, true, 1)),
+                    true,
+                    List.of(new GroupDamage.MapLoss(new VolumeId(1), 2, 3, true)));
 
     private SnapshotHistory() {}
 
@@ -538,12 +541,13 @@ final class SnapshotHistory {
                         .filter(pool -> pool.coding().isActive())
                         .findFirst()
                         .orElseThrow();
-        var groups = state.groupsOf(coded.id());
-        FragmentInventory inventory =
-                coded.inventory()
-                        .adapted(coded.coding(), coded.coding(), state.nodes(), groups)
-                        .recovered(groups)
-                        .withRemnants();
+        var holder = new FragmentInventory.Holder(1, 2, true, "rack");
+        var inventory =
+                new FragmentInventory(
+                        new TreeMap<>(Map.of(Fixture.device(1, 0), holder)),
+                        3,
+                        GroupSet.of(List.of(new PgId(coded.id(), 0))),
+                        true);
         state =
                 state.withPool(
                         coded.with(inventory)

@@ -1,8 +1,5 @@
 package io.ashlar.replication.fragments;
 
-import org.slf4j.LoggerFactory;
-import io.ashlar.metadata.cluster.FragmentInventory;
-import org.slf4j.Logger;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.StoreOp;
@@ -17,6 +14,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.FragmentInventory;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.model.Outcome;
@@ -33,6 +31,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Shows that this node's devices still have all fragments that it has acknowledged
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class Seals {
     private static final Logger LOG = LoggerFactory.getLogger(Seals.class);
 
-/** Volume ids are assigned upwards, so this chunk is of no volume. */
+    /** Volume ids are assigned upwards, so this chunk is of no volume. */
     public static final ChunkId CHUNK =
             new ChunkId(new VolumeId(Long.MAX_VALUE), ChunkId.FIRST_LAYER + 1, 0);
 
@@ -152,13 +152,16 @@ public final class Seals {
     }
 
     private void report(Pool pool, List<SplitDevice> due, SortedMap<DeviceId, Long> seals) {
- seals.forEach((device, seal) -> {
-   FragmentInventory.Holder holder = pool.inventory().holders().get(device);
-   if (holder == null || !holder.isSealedBy(seal)) {
-     LOG.info("device {} is not as a graceful shutdown left it; its fragments of pool {} will be verified", device, pool.name());
-   }
- });
- metadata.submit(
+        seals.forEach((device, seal) -> {
+            FragmentInventory.Holder holder = pool.inventory().holders().get(device);
+            if (holder == null || !holder.isSealedBy(seal)) {
+                LOG.info(
+                        "device {} is not as a graceful shutdown left it; its fragments of pool {} will be verified",
+                        device,
+                        pool.name());
+            }
+        });
+        metadata.submit(
                 new ClusterCommand.ReportHolders(pool.id(), self, seals),
                 shard,
                 outcome -> {

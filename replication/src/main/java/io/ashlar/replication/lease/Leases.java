@@ -166,6 +166,12 @@ public final class Leases {
         peer(from).nextLowDevices = devices;
     }
 
+    /** Whether the process has reported that the device lacks its headroom. */
+    public synchronized boolean lacksHeadroom(ProcessId process, DeviceId device) {
+        Peer peer = peers.get(process);
+        return peer != null && peer.lowDevices.contains(device);
+    }
+
     /** Whether the process last reported that the device has its headroom. False before that. */
     public synchronized boolean hasHeadroom(ProcessId member, DeviceId device) {
         Peer peer = peers.get(member);

@@ -1,6 +1,5 @@
 package io.ashlar.simulation.promises;
 
-import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
@@ -8,6 +7,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -96,14 +96,18 @@ public final class Contents {
 
     private long apply(Command command) {
         Outcome outcome = cluster.submit(command);
-if (outcome instanceof Outcome.Applied(_, long value)) {
+        if (outcome instanceof Outcome.Applied(_, long value)) {
             return value;
         }
         throw new IllegalStateException(command + ": " + outcome);
     }
 
     private ProcessId anyProcess() {
-        return cluster.newest().servers().stream().map(NodeRecord::process).filter(process -> cluster.isUp(process.node())).findFirst().orElseThrow();
+        return cluster.newest().servers().stream()
+                .map(NodeRecord::process)
+                .filter(process -> cluster.isUp(process.node()))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Creates a volume, and writes all of it. */

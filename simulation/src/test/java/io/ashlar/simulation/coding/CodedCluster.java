@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.ErasureCode;
-import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
@@ -46,18 +45,19 @@ final class CodedCluster {
     final VolumeId volume;
 
     CodedCluster(int nodes, String code, int chunks) {
-        this(shape(nodes, 1, ErasureCode.parse(code).orElseThrow().parity() + 1), code, chunks, CHUNK_BLOCKS);
- }
+        this(
+                shape(nodes, 1, ErasureCode.parse(code).orElseThrow().parity() + 1),
+                code,
+                chunks,
+                CHUNK_BLOCKS);
+    }
 
- static Options.Cluster shape(int nodes, int disks, int replicas) {
-   return new Options.Cluster(nodes, disks, replicas, replicas - 1, 1);
- }
+    static Options.Cluster shape(int nodes, int disks, int replicas) {
+        return new Options.Cluster(nodes, disks, replicas, replicas - 1, 1);
+    }
 
     CodedCluster(Options.Cluster shape, String code, int chunks, int chunkBlocks) {
-        Options options =
-                CalmOptions.of(SEED, shape)
-                        .under(Options.Load.idle())
-                        .withDrift(0);
+        Options options = CalmOptions.of(SEED, shape).under(Options.Load.idle()).withDrift(0);
         cluster =
                 new SimulatedCluster(
                         SEED,
@@ -76,7 +76,8 @@ final class CodedCluster {
         volume = contents.create("v", "pool", chunks, chunkBlocks * Sizes.BLOCK_BYTES);
         setCode(code, 1);
         encode();
-        assertThat(map(chunks - 1).space().liveBytes()).isEqualTo((long) chunkBlocks * Sizes.BLOCK_BYTES);
+        assertThat(map(chunks - 1).space().liveBytes())
+                .isEqualTo((long) chunkBlocks * Sizes.BLOCK_BYTES);
     }
 
     void run(int seconds) {
@@ -149,19 +150,24 @@ final class CodedCluster {
     }
 
     void corruptMap() {
- cluster.liveReplicas(group()).forEach(disk -> disk.corrupt(mapId(0), 0));
-}
+        cluster.liveReplicas(group()).forEach(disk -> disk.corrupt(mapId(0), 0));
+    }
 
-/** A member that is not the primary. */
-NodeId secondary() {
- return group().members().keySet().stream().filter(node -> !node.equals(group().primary())).findFirst().orElseThrow();
-}
+    /** A member that is not the primary. */
+    NodeId secondary() {
+        return group().members().keySet().stream()
+                .filter(node -> !node.equals(group().primary()))
+                .findFirst()
+                .orElseThrow();
+    }
 
-List<NodeId> nonMembers() {
- return cluster.nodes().stream().filter(node -> !group().members().containsKey(node)).toList();
-}
+    List<NodeId> nonMembers() {
+        return cluster.nodes().stream()
+                .filter(node -> !group().members().containsKey(node))
+                .toList();
+    }
 
-void corrupt(int fragment, int row) {
+    void corrupt(int fragment, int row) {
         disk(holder(fragment))
                 .corrupt(mapId(0).in(stripe(0).fragments().get(fragment).number()), row);
     }

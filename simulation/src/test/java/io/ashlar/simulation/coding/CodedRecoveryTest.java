@@ -33,8 +33,7 @@ final class CodedRecoveryTest {
     void aStaleReplicaFindsTheSuccessorsOfItsStripes() {
         var coded = new CodedCluster(5, "2+1", 1);
         NodeId lost = coded.group().primary();
-        NodeId stale =
-                coded.secondary();
+        NodeId stale = coded.secondary();
         List<Fragment> named = coded.stripe(0).fragments();
         coded.cluster.kill(stale);
         coded.run(5);

@@ -3,7 +3,6 @@ package io.ashlar.simulation.coding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Sizes;
 import io.ashlar.control.checks.HealthCode;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.model.Outcome;
@@ -89,7 +88,10 @@ final class DamagedStripesTest {
         away.forEach(node -> coded.disk(node).fail("unplugged"));
         coded.run(20);
         assertThat(coded.lostBlocks()).isNotEmpty();
- assertThat(coded.health().conditions()).filteredOn(condition -> condition.code().equals("DEVICE_FAILED")).hasSize(2).allMatch(condition -> condition.remedy().contains("do not replace"));
+        assertThat(coded.health().conditions())
+                .filteredOn(condition -> condition.code().equals("DEVICE_FAILED"))
+                .hasSize(2)
+                .allMatch(condition -> condition.remedy().contains("do not replace"));
         assertThat(coded.said(HealthCode.BLOCKS_LOST)).hasSize(1);
 
         for (NodeId node : away) {
@@ -131,5 +133,4 @@ final class DamagedStripesTest {
         assertThat(coded.pool().coding().holdsOn(dead)).isFalse();
         assertThat(coded.said(HealthCode.FRAGMENTS_UNAVAILABLE)).isEmpty();
     }
-
 }

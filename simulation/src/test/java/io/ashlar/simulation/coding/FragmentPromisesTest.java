@@ -1,13 +1,12 @@
 package io.ashlar.simulation.coding;
 
-import io.ashlar.simulation.world.SimDisk;
 import static io.ashlar.simulation.world.SimWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.checks.HealthCode;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.simulation.world.SimDisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +19,7 @@ final class FragmentPromisesTest {
     @Test
     void aNodeOnAnOlderImageCountsOnlyWhenItsFragmentsAreRebuilt() {
         var coded = new CodedCluster(3, "2+1", 2);
-        NodeId old =
-                coded.nonMembers().getFirst();
+        NodeId old = coded.nonMembers().getFirst();
         NodeId other = coded.group().primary();
         var image = Map.of(coded.disk(old), coded.disk(old).image());
         coded.contents.write(coded.volume, 0, 2 * CodedCluster.CHUNK_BLOCKS);
@@ -70,11 +68,15 @@ final class FragmentPromisesTest {
 
     @Test
     void aDrainThatLacksADomainDoesNotTakeThatOfALostFragment() {
-        var coded = new CodedCluster(CodedCluster.shape(3, 2, 2), "2+1", 1, CodedCluster.CHUNK_BLOCKS);
+        var coded =
+                new CodedCluster(CodedCluster.shape(3, 2, 2), "2+1", 1, CodedCluster.CHUNK_BLOCKS);
         NodeId hit = coded.holder(2);
         coded.cluster.drain(coded.holder(0));
         coded.run(5);
-        coded.cluster.workingDisk(coded.stripe(0).fragments().get(2).device()).orElseThrow().fail("I/O error");
+        coded.cluster
+                .workingDisk(coded.stripe(0).fragments().get(2).device())
+                .orElseThrow()
+                .fail("I/O error");
         coded.run(15);
 
         coded.cluster.kill(hit);
@@ -137,7 +139,8 @@ final class FragmentPromisesTest {
 
     @Test
     void aCodeThatIsStrongerThanItsReplicasPromisesNoMoreThanThose() {
-        var coded = new CodedCluster(CodedCluster.shape(6, 1, 2), "4+2", 1, CodedCluster.CHUNK_BLOCKS);
+        var coded =
+                new CodedCluster(CodedCluster.shape(6, 1, 2), "4+2", 1, CodedCluster.CHUNK_BLOCKS);
         coded.cluster.kill(coded.group().primary());
         coded.run(5);
 

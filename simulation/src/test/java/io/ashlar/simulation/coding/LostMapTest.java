@@ -1,15 +1,18 @@
 package io.ashlar.simulation.coding;
 
-import io.ashlar.common.Sizes;
-import io.ashlar.replication.coding.Stripe;
-import org.junit.jupiter.api.Test;
-import io.ashlar.common.NodeId;
-import java.util.List;
-import java.util.stream.IntStream;
-import io.ashlar.control.checks.HealthCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A lost stripe map costs the blocks that it named, returns no wrong ones, and holds nothing up. */
+import io.ashlar.common.NodeId;
+import io.ashlar.common.Sizes;
+import io.ashlar.control.checks.HealthCode;
+import io.ashlar.replication.coding.Stripe;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A lost stripe map costs the blocks that it named, returns no wrong ones, and holds nothing up.
+ */
 final class LostMapTest {
     @Test
     void aLostMapCostsItsEncodedBlocksAndNothingThatIsWrittenLater() {
@@ -48,8 +51,7 @@ final class LostMapTest {
     @Test
     void aMapIsNotGivenUpWhileAReplicaThatHasItIsDown() {
         var coded = new CodedCluster(4, "2+1", 1);
-        NodeId away =
-                coded.secondary();
+        NodeId away = coded.secondary();
         // The catch-up trusts what the replica knew to be committed.
         coded.contents.write(coded.volume, 0, 1);
         coded.contents.write(coded.volume, 0, 1);

@@ -6,12 +6,15 @@ import static io.ashlar.simulation.world.SimDisk.HEADROOM_BLOCKS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.simulation.Options;
+import io.ashlar.simulation.promises.Contents;
 import io.ashlar.simulation.world.SimDisk;
 import java.util.Collection;
 import java.util.List;
@@ -208,5 +211,30 @@ final class HeadroomTest {
         long snapshot = data.snapshot();
         data.overwrite(CHUNK_BLOCKS / 2, 2);
         return snapshot;
+    }
+
+    @Test
+    void deletingDataLetsAReturningReplicaCatchUp() {
+        var data = new FilledCluster(new Options.Cluster(3, 1, 3, 2, 1), PgRules.ALL);
+        var contents = new Contents(data.cluster);
+        VolumeId large = contents.create("large", "pool", 64, 1 << 16);
+        data.leave(data.disk(3), 12);
+        data.cluster.kill(new NodeId(3));
+        data.run(3);
+        data.snapshot();
+        for (int i = 0;
+                i <= ReplicationSettings.DEFAULT.logEntriesMax() / FilledCluster.CHUNKS;
+                i++) {
+            data.overwrite(1, 2 + i % 100);
+        }
+        data.cluster.restart(new NodeId(3));
+        data.run(10);
+
+        data.apply(new VolumeCommand.DeleteVolume(large, contents.record(large).accessEpoch()));
+        data.run(90);
+
+        assertThat(data.cluster.newest().placementGroups().values())
+                .allMatch(group -> group.members().size() == 3);
+        data.verify();
     }
 }

@@ -1,32 +1,33 @@
 package io.ashlar.systemtests.healing;
 
-import io.ashlar.systemtests.multipath.HardError;
-import io.ashlar.systemtests.multipath.MultipathOptions;
-import org.junit.jupiter.api.MethodOrderer;
-import io.ashlar.systemtests.cluster.DevCluster;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
-import io.ashlar.systemtests.cluster.Waiting;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Tag;
-import java.io.IOException;
-import org.junit.jupiter.api.AfterAll;
-import java.util.SplittableRandom;
-import java.util.List;
-import java.util.Arrays;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.BeforeAll;
-import io.ashlar.systemtests.multipath.MultipathClient;
-import java.io.RandomAccessFile;
-import java.util.Map;
-import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.multipath.HardError;
+import io.ashlar.systemtests.multipath.MultipathClient;
+import io.ashlar.systemtests.multipath.MultipathOptions;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes with a 2+1 pool, whose disks go back in time and rot beyond what the code survives. */
+/**
+ * Three nodes with a 2+1 pool, whose disks go back in time and rot beyond what the code survives.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("coding")
 final class CodedDamageIT {
@@ -45,7 +46,13 @@ final class CodedDamageIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new DevCluster(HOME, TARGET.resolve("coded-damage"), Integer.getInteger("ashlar.portOffset", 0) + 560, List.of("--devices", "1"), Map.of());
+        cluster =
+                new DevCluster(
+                        HOME,
+                        TARGET.resolve("coded-damage"),
+                        Integer.getInteger("ashlar.portOffset", 0) + 560,
+                        List.of("--devices", "1"),
+                        Map.of());
         cluster.destroy();
         cluster.start();
         lun = cluster.volume("db", CONTENTS.length + "");
@@ -61,9 +68,10 @@ final class CodedDamageIT {
 
     @Test
     @Order(1)
-    void aNodeOnAnOlderImageGetsItsFragmentsBackBeforeAnotherMayStop(@TempDir Path files) throws Exception {
+    void aNodeOnAnOlderImageGetsItsFragmentsBackBeforeAnotherMayStop(@TempDir Path files)
+            throws Exception {
         Path log = cluster.directory().resolve("node3/node.log");
-String directory = directoryOf(3).toString();
+        String directory = directoryOf(3).toString();
         cluster.stopNode(3);
         Program.run(TIMEOUT, "cp", "-a", directory, files.resolve("image").toString()).orThrow();
         cluster.startNode(3);
@@ -78,7 +86,7 @@ String directory = directoryOf(3).toString();
         awaitOkToStop(2);
 
         assertThat(log).content().contains(UNSEALED);
-cluster.killNode(2);
+        cluster.killNode(2);
         try (MultipathClient host = attach()) {
             for (int at = 0; at < CONTENTS.length; at += MIB) {
                 verify(host, at, MIB);
@@ -101,12 +109,22 @@ cluster.killNode(2);
 
         try (MultipathClient host = attach()) {
             assertThatThrownBy(() -> verify(host, one, BLOCK)).isInstanceOf(HardError.class);
-            Waiting.until("health names the blocks", TIMEOUT, () -> health().contains("volume db: 2 blocks have no intact copy, in bytes 40960-45055, 1089536-1093631"), CodedDamageIT::health);
+            Waiting.until(
+                    "health names the blocks",
+                    TIMEOUT,
+                    () ->
+                            health().contains(
+                                            "volume db: 2 blocks have no intact copy, in bytes 40960-45055, 1089536-1093631"),
+                    CodedDamageIT::health);
             verify(host, one + BLOCK, MIB - BLOCK);
 
             write(host, one, BLOCK);
             write(host, other, BLOCK);
-            Waiting.until("the loss is cleared", TIMEOUT, () -> !health().contains("BLOCKS_LOST"), CodedDamageIT::health);
+            Waiting.until(
+                    "the loss is cleared",
+                    TIMEOUT,
+                    () -> !health().contains("BLOCKS_LOST"),
+                    CodedDamageIT::health);
             for (int at = 0; at < CONTENTS.length; at += MIB) {
                 verify(host, at, MIB);
             }
@@ -130,7 +148,11 @@ cluster.killNode(2);
     }
 
     private static void awaitOkToStop(int node) throws Exception {
-        Waiting.until("node " + node + " may stop", TIMEOUT, () -> cluster.ashlar(1, "node", "ok-to-stop", node + "").exitCode() == 0, CodedDamageIT::health);
+        Waiting.until(
+                "node " + node + " may stop",
+                TIMEOUT,
+                () -> cluster.ashlar(1, "node", "ok-to-stop", node + "").exitCode() == 0,
+                CodedDamageIT::health);
     }
 
     private static void write(MultipathClient host, int offset, int bytes) throws Exception {
@@ -142,7 +164,9 @@ cluster.killNode(2);
 
     private static void verify(MultipathClient host, int offset, int bytes) throws Exception {
         byte[] read = host.read(offset / host.blockBytes(), bytes / host.blockBytes());
-        assertThat(Arrays.mismatch(read, 0, bytes, CONTENTS, offset, offset + bytes)).as("the first wrong byte after %d", offset).isEqualTo(-1);
+        assertThat(Arrays.mismatch(read, 0, bytes, CONTENTS, offset, offset + bytes))
+                .as("the first wrong byte after %d", offset)
+                .isEqualTo(-1);
     }
 
     /** All writes go to one layer, since none is frozen while the cold time is an hour. */
@@ -155,7 +179,8 @@ cluster.killNode(2);
             }
         }
         run("pool set default --cold-after 2s");
-        Waiting.until("the data is encoded", TIMEOUT, () -> encodedBytes() >= before + CONTENTS.length);
+        Waiting.until(
+                "the data is encoded", TIMEOUT, () -> encodedBytes() >= before + CONTENTS.length);
     }
 
     private static double encodedBytes() throws Exception {
@@ -171,7 +196,8 @@ cluster.killNode(2);
         int found = 0;
         byte[] page = new byte[BLOCK];
         for (int node = 1; node <= DevCluster.NODES; node++) {
-            try (var file = new RandomAccessFile(directoryOf(node).resolve("blocks").toFile(), "rw")) {
+            try (var file =
+                    new RandomAccessFile(directoryOf(node).resolve("blocks").toFile(), "rw")) {
                 for (long at = 0; at + BLOCK <= file.length(); at += BLOCK) {
                     file.seek(at);
                     file.readFully(page);

@@ -3,7 +3,6 @@ package io.ashlar.metadata.cluster.rules;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.PgId;
 import io.ashlar.metadata.cluster.ClusterCommand;
-import io.ashlar.metadata.cluster.FragmentInventory;
 import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -15,7 +14,6 @@ import io.ashlar.metadata.rules.Refusals;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -136,12 +134,7 @@ final class CodingRules {
                 command.pg(),
                 command.primaryEpoch(),
                 pool -> pool.inventory().round() == command.round(),
-                pool ->
-                        applied(
-                                step,
-                                pool.with(
-                                        pool.inventory()
-                                                .checked(command.pg(), pool.coding().layout()))));
+                pool -> applied(step, pool.with(pool.inventory().checked(command.pg()))));
     }
 
     static Result reportDamage(Step step, ClusterCommand.ReportDamage command) {
@@ -190,7 +183,11 @@ final class CodingRules {
                     command.process() + " is not registered; report again when it is");
         }
         Pool adapted = adapted(step, pool, pool.coding());
-        return applied(step, adapted.with(adapted.inventory().reported(node, command.seals(), pool.coding().layout(), state.groupsOf(pool.id()))));
+        return applied(
+                step,
+                adapted.with(
+                        adapted.inventory()
+                                .reported(node, command.seals(), state.groupsOf(pool.id()))));
     }
 
     private static Result applied(Step step, Pool pool, PoolCoding coding) {
@@ -204,7 +201,7 @@ final class CodingRules {
         }
         ControlState state = step.state();
         return pool.with(pool.inventory().holders().isEmpty() ? coding.unbalanced() : coding)
-                .with(pool.inventory().adapted(pool.coding(), coding, state.nodes(), state.groupsOf(pool.id())));
+                .with(pool.inventory().adapted(pool.coding(), coding, state.nodes()));
     }
 
     private static Result applied(Step step, Pool pool) {

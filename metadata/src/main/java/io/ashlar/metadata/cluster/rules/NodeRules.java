@@ -332,7 +332,10 @@ final class NodeRules {
                             + held
                             + " placement groups and owns "
                             + owned
-                            + " volumes; drain it first, and remove it when it is empty" + (discardsFragments ? ". A group without any other replica needs 'ashlar recovery start'" : ""));
+                            + " volumes; drain it first, and remove it when it is empty"
+                            + (discardsFragments
+                                    ? ". A group without any other replica needs 'ashlar recovery start'"
+                                    : ""));
         }
         for (Pool pool : state.pools().values()) {
             if (pool.coding().holdsOn(node) && !discardsFragments) {

@@ -231,14 +231,10 @@ public final class FragmentRead {
 
     /** Too few fragments have the whole range. */
     private void giveUpRange() {
-        if (damaged.isEmpty()) {
-            finish(
-                    null,
-                    isGone(wanted)
-                            && IntStream.range(0, stripe.code().width())
-                                            .filter(this::isGone)
-                                            .count()
-                                    > stripe.code().parity());
+        if (damaged.isEmpty()
+                && IntStream.range(0, stripe.code().width()).filter(this::isGone).count()
+                        <= stripe.code().parity()) {
+            finish(null, false);
             return;
         }
         isOver = true;

@@ -225,7 +225,10 @@ public final class FrozenReader {
                 boolean isFinal =
                         result.isLost()
                                 && primary.hasLease()
-                                && !(group.inventory().unchecked().contains(group.id())
+                                && !((group.view().recovery().isOpen()
+                                                || group.inventory()
+                                                        .unchecked()
+                                                        .contains(group.id()))
                                         && awaitsCheck(index.id()));
                 isLost |= isFinal;
                 isUnavailable |= !isFinal;

@@ -199,13 +199,19 @@ public final class StripeRows {
         for (int row = 0; row < count; row++) {
             TreeMap<Integer, Blocks> known = intact.get(row);
             anyDamage.or(damaged.get(row));
-            boolean isLost =
-                    damaged.get(row).cardinality() + gone.cardinality() > stripe.code().parity();
+            BitSet missing = (BitSet) gone.clone();
+            missing.or(damaged.get(row));
+            for (int index = 0; index < dataFragments; index++) {
+                if (index * stripe.fragmentBlocks() + first + row >= stripe.checksums().length) {
+                    known.put(index, Blocks.zeros(1)); // padding
+                    missing.clear(index);
+                }
+            }
+            boolean isLost = missing.cardinality() > stripe.code().parity();
             damagedPerRow = Math.max(damagedPerRow, isLost ? 0 : damaged.get(row).cardinality());
             for (int index = 0; index < dataFragments; index++) {
                 int position = index * stripe.fragmentBlocks() + first + row;
-                Blocks block =
-                        position >= stripe.checksums().length ? Blocks.zeros(1) : known.get(index);
+                Blocks block = known.get(index);
                 if (block == null && known.size() >= dataFragments) {
                     block = coder.compute(index, known);
                     if (!stripe.matches(index, first + row, block)) {
@@ -216,7 +222,7 @@ public final class StripeRows {
                 if (block == null) {
                     unreadable.set(position);
                     // A block that is merely out of reach needs no other fragment.
-                    if (isLost && (gone.get(index) || damaged.get(row).get(index))) {
+                    if (isLost && missing.get(index)) {
                         lost.set(position);
                     }
                 }

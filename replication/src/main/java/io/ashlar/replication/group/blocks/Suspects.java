@@ -17,6 +17,7 @@ public final class Suspects {
 
     private final GroupContext group;
     private final SequencedSet<ChunkId> reported = new LinkedHashSet<>();
+    private final Set<ChunkId> written = new LinkedHashSet<>();
     private final Set<ChunkId> known = new HashSet<>();
     private Consumer<ChunkId> reclaim = _ -> {};
 
@@ -35,13 +36,19 @@ public final class Suspects {
     /** A write may have replaced lost blocks. */
     void onAppend(ChunkId chunk) {
         if (!known.isEmpty() && isKnown(chunk.in(ChunkId.STRIPE_MAP_LAYER))) {
-            add(chunk);
+            written.add(chunk.in(ChunkId.STRIPE_MAP_LAYER));
+            group.markActive();
         }
     }
 
     /** The chunks to check, oldest report first. The caller removes those that it takes. */
     public SequencedSet<ChunkId> reported() {
         return reported;
+    }
+
+    /** The chunks with known damage that were written. The caller removes those that it takes. */
+    public Set<ChunkId> written() {
+        return written;
     }
 
     /** Sets who frees damaged blocks that no reader references. */

@@ -1,6 +1,5 @@
 package io.ashlar.replication.group.coding;
 
-import java.util.Optional;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
@@ -24,6 +23,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -49,14 +49,18 @@ final class ChunkCheck {
      */
     record Result(
             StripeCheck check,
-            List<GroupDamage.Range> ranges, Optional<MapLoss> mapLoss, boolean isConclusive, boolean conforms, boolean hasRemnants) {}
+            List<GroupDamage.Range> ranges,
+            Optional<MapLoss> mapLoss,
+            boolean isConclusive,
+            boolean conforms,
+            boolean hasRemnants) {}
 
-/**
- * What earlier checks have found.
- *
- * @param lost the chunk's blocks that may be lost
- */
-record Former(BitSet lost, Optional<MapLoss> mapLoss) {}
+    /**
+     * What earlier checks have found.
+     *
+     * @param lost the chunk's blocks that may be lost
+     */
+    record Former(BitSet lost, Optional<MapLoss> mapLoss) {}
 
     private static final StripeCheck NOTHING = new StripeCheck(0, 0, 0, List.of());
 
@@ -65,14 +69,14 @@ record Former(BitSet lost, Optional<MapLoss> mapLoss) {}
     private final Encoding encoding;
     private final ChunkId id;
     private final boolean inspectsReplicas;
-private final Former former;
+    private final Former former;
     private final Consumer<Result> done;
 
     /** What follows when the chunk is unlocked. */
     private Runnable next = () -> {};
 
     private StripeCheck total = NOTHING;
-private Optional<MapLoss> mapLoss = Optional.empty();
+    private Optional<MapLoss> mapLoss = Optional.empty();
     private boolean hasReplacedMap;
     private boolean hasSearched;
     private boolean hasSalvaged;
@@ -82,8 +86,10 @@ private Optional<MapLoss> mapLoss = Optional.empty();
             BlockRepair repair,
             Encoding encoding,
             ChunkId id,
-            boolean inspectsReplicas, Former former, Consumer<Result> done) {
-this.former = former;
+            boolean inspectsReplicas,
+            Former former,
+            Consumer<Result> done) {
+        this.former = former;
         this.term = term;
         this.repair = repair;
         this.encoding = encoding;
@@ -99,7 +105,11 @@ this.former = former;
                 next =
                         () ->
                                 done.accept(
-                                        new Result(total, List.of(), Optional.empty(), true,
+                                        new Result(
+                                                total,
+                                                List.of(),
+                                                Optional.empty(),
+                                                true,
                                                 chunk.mapBlocks() == 0,
                                                 false));
                 unlock.accept(0);
@@ -116,7 +126,7 @@ this.former = former;
                             replaceMap(chunk, volume, replicas, damage, unlock);
                         } else {
                             term.maps.presume(id, null);
-mapLoss = Optional.empty();
+                            mapLoss = Optional.empty();
                             repairStripes(chunk, volume, damage, unlock);
                         }
                     };
@@ -138,25 +148,68 @@ mapLoss = Optional.empty();
                 () -> next.run());
     }
 
-    private void replaceMap(ChunkIndex chunk, VolumeRecord volume, ReplicaInspection replicas, ChunkDamage damage, LongConsumer unlock) {
-        MapLoss loss = former.mapLoss().orElse(new MapLoss(id.volume(), id.index(), volume.layer(), !former.lost().isEmpty()));
+    private void replaceMap(
+            ChunkIndex chunk,
+            VolumeRecord volume,
+            ReplicaInspection replicas,
+            ChunkDamage damage,
+            LongConsumer unlock) {
+        MapLoss loss =
+                former.mapLoss()
+                        .orElse(
+                                new MapLoss(
+                                        id.volume(),
+                                        id.index(),
+                                        volume.layer(),
+                                        !former.lost().isEmpty()));
         mapLoss = Optional.of(loss);
-        var lostMap = new LostMap(term, chunk, volume, replicas.ofFirstLayer(), loss.layer(), loss.followsLoss() ? former.lost() : new BitSet());
-        BiConsumer<@Nullable StripeMap, Boolean> then = (tombstones, isStored) -> {
-            if (isStored && !hasReplacedMap) {
-                hasReplacedMap = true;
-                next = this::start;
-            } else if (tombstones != null) {
-                // Tombstones that do not fit in a map are presumed again in every term.
-                damage.add(Kind.LOST, tombstones.blocks(), 0);
-                finishWith(chunk.with(tombstones), volume, damage, true, lostMap.isFinal(), true);
-            } else {
-                long blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
-                var whole = new GroupDamage.Range(Kind.UNAVAILABLE, id.volume(), id.index() * blocks, (id.index() + 1) * blocks, blocks, true, 0);
-                next = () -> done.accept(new Result(total, List.of(whole), mapLoss, false, false, false));
-            }
-            unlock.accept(0);
-        };
+        var lostMap =
+                new LostMap(
+                        term,
+                        chunk,
+                        volume,
+                        replicas.ofFirstLayer(),
+                        loss.layer(),
+                        loss.followsLoss() ? former.lost() : new BitSet());
+        BiConsumer<@Nullable StripeMap, Boolean> then =
+                (tombstones, isStored) -> {
+                    if (isStored && !hasReplacedMap) {
+                        hasReplacedMap = true;
+                        next = this::start;
+                    } else if (tombstones != null) {
+                        // Tombstones that do not fit in a map are presumed again in every term.
+                        damage.add(Kind.LOST, tombstones.blocks(), 0);
+                        finishWith(
+                                chunk.with(tombstones),
+                                volume,
+                                damage,
+                                true,
+                                lostMap.isFinal(),
+                                true);
+                    } else {
+                        long blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
+                        var whole =
+                                new GroupDamage.Range(
+                                        Kind.UNAVAILABLE,
+                                        id.volume(),
+                                        id.index() * blocks,
+                                        (id.index() + 1) * blocks,
+                                        blocks,
+                                        true,
+                                        0);
+                        next =
+                                () ->
+                                        done.accept(
+                                                new Result(
+                                                        total,
+                                                        List.of(whole),
+                                                        mapLoss,
+                                                        false,
+                                                        false,
+                                                        false));
+                    }
+                    unlock.accept(0);
+                };
         if (term.isVersion4()) {
             lostMap.replace(then);
         } else {
@@ -226,7 +279,11 @@ mapLoss = Optional.empty();
                         damage.ranges(
                                 id,
                                 blocks,
-                                unseenBy.apply(List.of(present.layers().layers(present.id())))), mapLoss, isConclusive, conforms, hasRemnants);
+                                unseenBy.apply(List.of(present.layers().layers(present.id())))),
+                        mapLoss,
+                        isConclusive,
+                        conforms,
+                        hasRemnants);
         next =
                 () -> {
                     if (hasGarbage) {

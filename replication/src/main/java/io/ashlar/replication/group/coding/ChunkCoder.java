@@ -231,7 +231,8 @@ final class ChunkCoder {
     private void readReplica(Deque<BlockRange> ranges) {
         BlockRange range = ranges.poll();
         if (range == null || ofStripes.count() + ofReplica.count() >= ROUND_BLOCKS) {
-            trim(duplicates, this::store);
+            // The stripe of a damaged chunk may no longer have what the replica has.
+            trim(term.suspects.isKnown(chunk.id()) ? Map.of() : duplicates, this::store);
             return;
         }
         gate.acquire(

@@ -1,20 +1,22 @@
 package io.ashlar.replication.group.coding;
 
-import io.ashlar.replication.group.blocks.StripeMaps;
-import java.util.Optional;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.Sizes;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.GroupDamage.Kind;
 import io.ashlar.metadata.cluster.GroupDamage.MapLoss;
 import io.ashlar.metadata.cluster.GroupDamage.Range;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.coding.FragmentPlacement;
 import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.StripeCheck;
+import io.ashlar.replication.group.blocks.StripeMaps;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -23,10 +25,12 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +46,7 @@ final class DamageWatch {
     /** Damage that is no loss may end with a node's return, or with free space. */
     private static final long PAUSE_NANOS_MAX = 60 * SECOND;
 
-    private static final long LOSS_PAUSE_NANOS_MAX = 3600 * SECOND;
+    private static final long LOSS_PAUSE_NANOS = 86_400 * SECOND;
 
     /**
      * The ranges that all groups of a cluster record together, unless that leaves each under two.
@@ -53,7 +57,7 @@ final class DamageWatch {
     private static final class Entry {
         List<Range> ranges = List.of();
         Optional<MapLoss> mapLoss = Optional.empty();
-BitSet lost = new BitSet();
+        BitSet lost = new BitSet();
         long checkedNanos;
         long pauseNanos;
     }
@@ -91,7 +95,11 @@ BitSet lost = new BitSet();
                     new GroupWalk(
                             term,
                             null,
-                            chunk -> inherited.isPartial() || !inheritedIn(chunk).isEmpty() || inherited.maps().stream().anyMatch(map -> idOf(map).equals(chunk)));
+                            chunk ->
+                                    inherited.isPartial()
+                                            || !inheritedIn(chunk).isEmpty()
+                                            || inherited.maps().stream()
+                                                    .anyMatch(map -> idOf(map).equals(chunk)));
         }
     }
 
@@ -133,17 +141,37 @@ BitSet lost = new BitSet();
         return term.suspects.reported().isEmpty() && due.isEmpty() && walk == null && isRecorded();
     }
 
-    /** A device or a replica that returns may have what was lost, and a reader may have gone. */
+    /**
+     * A device or a replica that returns may have what was lost. Any change may end other damage.
+     */
     void onView(ControlState former) {
         ControlState view = term.group.view();
-        if (!entries.isEmpty()
-                && (!former.nodes().equals(view.nodes())
-                        || former.recovery().isOpen() != view.recovery().isOpen()
-                        || !Objects.equals(
-                                former.placementGroups().get(term.group.id()),
-                                view.placementGroups().get(term.group.id())))) {
-            entries.values().forEach(entry -> entry.pauseNanos = PAUSE_NANOS_MIN);
+        PgConfig before = former.placementGroups().get(term.group.id());
+        PgConfig now = view.placementGroups().get(term.group.id());
+        boolean hasRecoveryEnded = former.recovery().isOpen() && !view.recovery().isOpen();
+        if (entries.isEmpty()
+                || before == null
+                || now == null
+                || (!hasRecoveryEnded
+                        && before.equals(now)
+                        && former.nodes().equals(view.nodes()))) {
+            return;
         }
+        boolean mayUndoLoss =
+                hasRecoveryEnded
+                        || now.members().size() > before.members().size()
+                        || !devicesOf(former).containsAll(devicesOf(view));
+        for (Entry entry : entries.values()) {
+            if (mayUndoLoss || entry.pauseNanos != LOSS_PAUSE_NANOS) {
+                entry.pauseNanos = PAUSE_NANOS_MIN;
+            }
+        }
+    }
+
+    private static Set<DeviceId> devicesOf(ControlState state) {
+        return state.nodes().values().stream()
+                .flatMap(node -> node.devices().stream())
+                .collect(Collectors.toSet());
     }
 
     void onTick(long nowNanos) {
@@ -159,6 +187,10 @@ BitSet lost = new BitSet();
         }
         if (due.isEmpty() && !isBusy && nowNanos - plannedNanos >= SECOND / 2) {
             plannedNanos = nowNanos;
+            for (ChunkId id : term.suspects.written()) {
+                entries.getOrDefault(id, new Entry()).pauseNanos = PAUSE_NANOS_MIN;
+            }
+            term.suspects.written().clear();
             entries.forEach((id, entry) -> {
                 if (nowNanos - entry.checkedNanos >= entry.pauseNanos) {
                     due.add(id);
@@ -230,31 +262,42 @@ BitSet lost = new BitSet();
     }
 
     private List<Range> formerRanges(ChunkId id) {
-  Entry entry = entries.get(id);
-  return entry != null ? entry.ranges : inheritedIn(id);
-}
+        Entry entry = entries.get(id);
+        return entry != null ? entry.ranges : inheritedIn(id);
+    }
 
-private ChunkCheck.Former former(ChunkId id) {
-  Entry entry = entries.get(id);
-  BitSet lost = lostBlocks(id, formerRanges(id));
-  VolumeRecord volume = term.group.resident(id.volume());
-  if (entry == null && inherited.isPartial() && volume != null) {
-    lost.set(0, volume.chunkBytes() / Sizes.BLOCK_BYTES);
-  }
-  return new ChunkCheck.Former(lost, entry != null ? entry.mapLoss : inherited.maps().stream().filter(map -> idOf(map).equals(id) ).findFirst());
-}
+    private ChunkCheck.Former former(ChunkId id) {
+        Entry entry = entries.get(id);
+        BitSet lost = lostBlocks(id, formerRanges(id));
+        VolumeRecord volume = term.group.resident(id.volume());
+        if (entry == null && inherited.isPartial() && volume != null) {
+            lost.set(0, volume.chunkBytes() / Sizes.BLOCK_BYTES);
+        }
+        return new ChunkCheck.Former(
+                lost,
+                entry != null
+                        ? entry.mapLoss
+                        : inherited.maps().stream()
+                                .filter(map -> idOf(map).equals(id))
+                                .findFirst());
+    }
 
-private static ChunkId idOf(MapLoss map) {
-  return StripeMaps.idOf(map.volume(), map.index());
-}
+    private static ChunkId idOf(MapLoss map) {
+        return StripeMaps.idOf(map.volume(), map.index());
+    }
 
-private void run(ChunkId id, boolean inspectsReplicas, Consumer<ChunkCheck.Result> done) {
+    private void run(ChunkId id, boolean inspectsReplicas, Consumer<ChunkCheck.Result> done) {
         new ChunkCheck(
                         term,
                         repair,
                         encoding,
-                        id, inspectsReplicas, former(id), result -> {
-                            if (inspectsReplicas && (!result.ranges().isEmpty() || result.mapLoss().isPresent())) {
+                        id,
+                        inspectsReplicas,
+                        former(id),
+                        result -> {
+                            if (inspectsReplicas
+                                    && (!result.ranges().isEmpty()
+                                            || result.mapLoss().isPresent())) {
                                 term.suspects
                                         .reported()
                                         .remove(id); // The check's own reads have reported it.
@@ -275,8 +318,10 @@ private void run(ChunkId id, boolean inspectsReplicas, Consumer<ChunkCheck.Resul
         List<Range> ranges = new ArrayList<>(result.ranges());
         if (!result.isConclusive()) {
             // What a silent device was known to lack, it still lacks.
-            former.stream().filter(range -> range.kind() == Kind.LOST || result.ranges().isEmpty())
-                    .filter(range -> result.ranges().stream().noneMatch(found -> found.covers(range)))
+            former.stream()
+                    .filter(range -> range.kind() == Kind.LOST || result.ranges().isEmpty())
+                    .filter(range ->
+                            result.ranges().stream().noneMatch(found -> found.covers(range)))
                     .forEach(ranges::add);
         }
         entry.ranges = GroupDamage.joined(ranges, GroupDamage.RANGES_MAX);
@@ -290,20 +335,21 @@ private void run(ChunkId id, boolean inspectsReplicas, Consumer<ChunkCheck.Resul
         boolean isFinal =
                 result.isConclusive()
                         && result.conforms()
+                        && result.mapLoss().isEmpty()
                         && entry.ranges.stream().allMatch(range -> range.kind() == Kind.LOST);
         entry.checkedNanos = term.environment.clock().nanos();
         entry.pauseNanos =
-                Math.clamp(
-                        2 * entry.pauseNanos,
-                        PAUSE_NANOS_MIN,
-                        isFinal ? LOSS_PAUSE_NANOS_MAX : PAUSE_NANOS_MAX);
+                isFinal
+                        ? LOSS_PAUSE_NANOS
+                        : Math.clamp(2 * entry.pauseNanos, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
         boolean isDamaged = !entry.ranges.isEmpty() || entry.mapLoss.isPresent();
- boolean wasDamaged = entries.containsKey(id) || !former.isEmpty();
- entries.compute(id, (_, _) -> isDamaged ? entry : null);
- term.suspects.setKnown(id, isDamaged);
- List<MapLoss> unchecked = inherited.maps().stream().filter(map -> !idOf(map).equals(id)).toList();
- if (isDamaged || wasDamaged || !unchecked.equals(inherited.maps())) {
- inherited = new GroupDamage(inherited.ranges(), inherited.isPartial(), unchecked);
+        boolean wasDamaged = entries.containsKey(id) || !former.isEmpty();
+        entries.compute(id, (_, _) -> isDamaged ? entry : null);
+        term.suspects.setKnown(id, isDamaged);
+        List<MapLoss> unchecked =
+                inherited.maps().stream().filter(map -> !idOf(map).equals(id)).toList();
+        if (isDamaged || wasDamaged || !unchecked.equals(inherited.maps())) {
+            inherited = new GroupDamage(inherited.ranges(), inherited.isPartial(), unchecked);
             summary = null;
             term.group.markActive();
         }
@@ -322,6 +368,12 @@ private void run(ChunkId id, boolean inspectsReplicas, Consumer<ChunkCheck.Resul
             }
         }
         return lost;
+    }
+
+    /** Each group prefers other volumes, so that together they name many. */
+    private long rank(Range range) {
+        return FragmentPlacement.mix(
+                FragmentPlacement.mix(range.volume().value()) + term.group.id().index());
     }
 
     private GroupDamage summary() {
@@ -347,12 +399,24 @@ private void run(ChunkId id, boolean inspectsReplicas, Consumer<ChunkCheck.Resul
             kept =
                     Stream.concat(
                                     Stream.of(weakest),
-                                    joined.stream().sorted(Comparator.comparing(Range::kind)))
+                                    joined.stream()
+                                            .sorted(
+                                                    Comparator.comparing(Range::kind)
+                                                            .thenComparingLong(this::rank)))
                             .distinct()
                             .limit(countMax)
                             .toList();
         }
-        summary = new GroupDamage(kept, inherited.isPartial() || kept.size() < joined.size(), Stream.concat(inherited.maps().stream(), entries.values().stream().flatMap(entry -> entry.mapLoss.stream())).limit(countMax).toList());
+        summary =
+                new GroupDamage(
+                        kept,
+                        inherited.isPartial() || kept.size() < joined.size(),
+                        Stream.concat(
+                                        inherited.maps().stream(),
+                                        entries.values().stream()
+                                                .flatMap(entry -> entry.mapLoss.stream()))
+                                .limit(countMax)
+                                .toList());
         return summary;
     }
 }

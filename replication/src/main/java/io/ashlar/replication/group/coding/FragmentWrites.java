@@ -5,6 +5,7 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.metadata.cluster.FragmentLayout.Target;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.coding.Fragment;
@@ -61,6 +62,15 @@ final class FragmentWrites {
         return freedBlocks.merge(device, -blocks, Integer::sum) >= 0;
     }
 
+    /** Otherwise the device would refuse the fragment, after it has crossed the network. */
+    private boolean mayHaveRoom(DeviceId device, int blocks) {
+        NodeRecord node = term.environment.coding().fragments().nodeOf(device);
+        return node == null
+                || freedBlocks.getOrDefault(device, 0) >= blocks
+                || !term.environment.rules().has(Rule.HEADROOM)
+                || !term.environment.leases().lacksHeadroom(node.process(), device);
+    }
+
     /**
      * Stores a fragment on the first candidate that is up and accepts it.
      *
@@ -79,7 +89,9 @@ final class FragmentWrites {
         List<Target> usable =
                 candidates.stream()
                         .filter(each ->
-                                !domains.contains(each.domain()) && client.isUp(each.device()))
+                                !domains.contains(each.domain())
+                                        && client.isUp(each.device())
+                                        && mayHaveRoom(each.device(), blocks.count()))
                         .toList();
         if (usable.isEmpty()) {
             done.accept(null);

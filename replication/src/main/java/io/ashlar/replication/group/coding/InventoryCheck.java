@@ -52,7 +52,7 @@ final class InventoryCheck {
         if (!term.primary.isServing() || !inventory.unchecked().contains(term.group.id())) {
             return;
         }
-        Set<DeviceId> devices = inventory.unverified(term.group.coding().layout());
+        Set<DeviceId> devices = inventory.unverified();
         GroupWalk running = walk;
         if (round != inventory.round()) {
             round = inventory.round();

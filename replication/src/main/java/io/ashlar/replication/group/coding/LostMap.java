@@ -1,13 +1,10 @@
 package io.ashlar.replication.group.coding;
 
-import java.util.Comparator;
-import java.util.TreeSet;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.Sizes;
 import io.ashlar.metadata.cluster.FragmentRedundancy;
-import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.coding.Stripe;
@@ -16,12 +13,12 @@ import io.ashlar.replication.coding.StripeMapCodec;
 import io.ashlar.replication.group.blocks.ChunkIndex;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,10 +32,10 @@ final class LostMap {
     private final ChunkIndex chunk;
     private final VolumeRecord volume;
     private final NavigableMap<Long, BitSet> replicated;
-private final BitSet lostBefore;
+    private final BitSet lostBefore;
 
-/** The newest layer when the loss was found. */
-private final long firstUnencoded;
+    /** The newest layer when the loss was found. */
+    private final long firstUnencoded;
 
     private final int chunkBlocks;
 
@@ -46,7 +43,13 @@ private final long firstUnencoded;
      * @param ofFirstLayer the replicated blocks of the first layer
      * @param lostBefore the blocks that were lost before the map
      */
-    LostMap(CodingTerm term, ChunkIndex chunk, VolumeRecord volume, BitSet ofFirstLayer, long firstUnencoded, BitSet lostBefore) {
+    LostMap(
+            CodingTerm term,
+            ChunkIndex chunk,
+            VolumeRecord volume,
+            BitSet ofFirstLayer,
+            long firstUnencoded,
+            BitSet lostBefore) {
         this.term = term;
         this.chunk = chunk;
         this.volume = volume;
@@ -68,27 +71,50 @@ private final long firstUnencoded;
             return;
         }
         var search = new FragmentSearch(term, chunk.id());
-        search.list(term.group.coding().holders().keySet(), () -> search.describe(StripeMap.EMPTY, found -> {
-            Pool pool = term.group.view().pools().get(volume.pool());
-            boolean mayMissStripes = pool == null || new FragmentRedundancy(pool, term.group.view().nodes(), (_, device) -> search.hasAnswered(device)).isExceeded();
-            boolean isSilent = term.group.coding().holders().keySet().stream()
-                    .anyMatch(device -> !search.hasAnswered(device) && term.environment.coding().fragments().nodeOf(device) != null);
-            if (mayMissStripes && isSilent) {
-                done.accept(null, false);
-                return;
-            }
-            BitSet undescribed = (BitSet) lostBefore.clone();
-            if (mayMissStripes || found.isEmpty() || !search.areAllDescribed()) {
-                undescribed.set(0, chunkBlocks);
-            }
-            NavigableMap<Long, BitSet> lost = new StripeMap(found).blocks();
-            lost.tailMap(firstUnencoded).clear();
-            lost.forEach((layer, blocks) -> blocks.andNot(replicatedIn(layer)));
-            hide(undescribed, lost);
-            StripeMap tombstones = tombstones(lost);
-            term.maps.presume(chunk.id(), tombstones);
-            store(tombstones, done);
-        }));
+        search.list(
+                term.group.coding().holders().keySet(),
+                () ->
+                        search.describe(
+                                StripeMap.EMPTY,
+                                found -> {
+                                    Pool pool = term.group.view().pools().get(volume.pool());
+                                    boolean mayMissStripes =
+                                            pool == null
+                                                    || new FragmentRedundancy(
+                                                                    pool,
+                                                                    term.group.view().nodes(),
+                                                                    (_, device) ->
+                                                                            search.hasAnswered(
+                                                                                    device))
+                                                            .isExceeded();
+                                    boolean isSilent =
+                                            term.group.coding().holders().keySet().stream()
+                                                    .anyMatch(device ->
+                                                            !search.hasAnswered(device)
+                                                                    && term.environment
+                                                                                    .coding()
+                                                                                    .fragments()
+                                                                                    .nodeOf(device)
+                                                                            != null);
+                                    if (mayMissStripes && isSilent) {
+                                        done.accept(null, false);
+                                        return;
+                                    }
+                                    BitSet undescribed = (BitSet) lostBefore.clone();
+                                    if (mayMissStripes
+                                            || found.isEmpty()
+                                            || !search.areAllDescribed()) {
+                                        undescribed.set(0, chunkBlocks);
+                                    }
+                                    NavigableMap<Long, BitSet> lost = new StripeMap(found).blocks();
+                                    lost.tailMap(firstUnencoded).clear();
+                                    lost.forEach(
+                                            (layer, blocks) -> blocks.andNot(replicatedIn(layer)));
+                                    hide(undescribed, lost);
+                                    StripeMap tombstones = tombstones(lost);
+                                    term.maps.presume(chunk.id(), tombstones);
+                                    store(tombstones, done);
+                                }));
     }
 
     private BitSet replicatedIn(long layer) {
@@ -97,15 +123,19 @@ private final long firstUnencoded;
 
     /**
      * Blocks that may have been encoded in any layer must fail for every reader, unless its newest
-     * layer that was frozen then has them. Older readers go first, since later ones often find their
-     * marks.
+     * layer that was frozen then has them. Older readers go first, since later ones often find
+     * their marks.
      */
     private void hide(BitSet undescribed, NavigableMap<Long, BitSet> lost) {
-        List<List<LayerSpan>> readers = term.group.readersOf(volume).spans().stream()
-                .map(reader -> reader.stream().filter(span -> span.first() < firstUnencoded).toList())
-                .filter(reader -> !reader.isEmpty())
-                .sorted(Comparator.comparingLong(reader -> reader.getFirst().last()))
-                .toList();
+        List<List<LayerSpan>> readers =
+                term.group.readersOf(volume).spans().stream()
+                        .map(reader ->
+                                reader.stream()
+                                        .filter(span -> span.first() < firstUnencoded)
+                                        .toList())
+                        .filter(reader -> !reader.isEmpty())
+                        .sorted(Comparator.comparingLong(reader -> reader.getFirst().last()))
+                        .toList();
         for (List<LayerSpan> reader : readers) {
             long top = Math.min(reader.getFirst().last(), firstUnencoded - 1);
             BitSet exposed = (BitSet) undescribed.clone();
@@ -114,8 +144,11 @@ private final long firstUnencoded;
             TreeSet<Long> layers = new TreeSet<>(lost.keySet());
             layers.addAll(replicated.keySet());
             for (LayerSpan span : reader) {
-                unresolved.clear(Math.min(chunkBlocks, span.seenOf(chunk.id().index())), chunkBlocks);
-                for (long layer : layers.subSet(span.first(), true, Math.min(span.last(), top), true).descendingSet()) {
+                unresolved.clear(
+                        Math.min(chunkBlocks, span.seenOf(chunk.id().index())), chunkBlocks);
+                for (long layer :
+                        layers.subSet(span.first(), true, Math.min(span.last(), top), true)
+                                .descendingSet()) {
                     BitSet marked = (BitSet) unresolved.clone();
                     marked.and(lost.getOrDefault(layer, new BitSet()));
                     exposed.andNot(marked);
@@ -134,8 +167,16 @@ private final long firstUnencoded;
         blocks.forEach((layer, lost) -> {
             for (int from = 0; from < lost.length(); from += TOMBSTONE_BLOCKS) {
                 int start = from;
-                List<Stripe.Extent> extents = BlockRange.runs(chunk.id(), lost.get(from, from + TOMBSTONE_BLOCKS), TOMBSTONE_BLOCKS).stream()
-                        .map(run -> new Stripe.Extent(layer, start + run.first(), run.count(), 0)).toList();
+                List<Stripe.Extent> extents =
+                        BlockRange.runs(
+                                        chunk.id(),
+                                        lost.get(from, from + TOMBSTONE_BLOCKS),
+                                        TOMBSTONE_BLOCKS)
+                                .stream()
+                                .map(run ->
+                                        new Stripe.Extent(
+                                                layer, start + run.first(), run.count(), 0))
+                                .toList();
                 if (!extents.isEmpty()) {
                     stripes.add(Stripe.tombstone(extents));
                 }
@@ -147,12 +188,18 @@ private final long firstUnencoded;
     /** While the group lacks a replica, that one may return with the map intact. */
     boolean isFinal() {
         Pool pool = term.group.view().pools().get(volume.pool());
-        return pool != null && term.primary.config().members().size() >= pool.replicas() && term.mayChange(chunk.id());
+        return pool != null
+                && term.primary.config().members().size() >= pool.replicas()
+                && term.mayChange(chunk.id());
     }
 
     private void store(StripeMap tombstones, BiConsumer<@Nullable StripeMap, Boolean> done) {
         if (isFinal() && StripeMapCodec.fits(tombstones, chunkBlocks)) {
-            term.maps.replace(chunk, tombstones, this::isFinal, isStored -> done.accept(tombstones, isStored));
+            term.maps.replace(
+                    chunk,
+                    tombstones,
+                    this::isFinal,
+                    isStored -> done.accept(tombstones, isStored));
         } else {
             done.accept(tombstones, false);
         }

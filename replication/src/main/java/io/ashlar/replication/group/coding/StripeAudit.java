@@ -205,12 +205,17 @@ final class StripeAudit {
         }
     }
 
-    /** Before format version 4, only the free percentage of other nodes' fullest devices is known. */
- private boolean mayDecode() {
-   return term.primary.hasHeadroom() && (term.isVersion4() || term.environment.freePercent().getAsInt() >= PoolCoding.LOW_SPACE_PERCENT);
- }
+    /**
+     * Before format version 4, only the free percentage of other nodes' fullest devices is known.
+     */
+    private boolean mayDecode() {
+        return term.primary.hasHeadroom()
+                && (term.isVersion4()
+                        || term.environment.freePercent().getAsInt()
+                                >= PoolCoding.LOW_SPACE_PERCENT);
+    }
 
- private boolean isOutdated(ChunkIndex chunk) {
+    private boolean isOutdated(ChunkIndex chunk) {
         return chunk.map().stripes().stream().anyMatch(term::isOutdated);
     }
 

@@ -1,9 +1,9 @@
 package io.ashlar.replication.group.coding;
 
-import io.ashlar.common.NodeId;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.Sizes;
 import io.ashlar.metadata.cluster.FragmentLayout.Target;
 import io.ashlar.metadata.cluster.GroupDamage.Kind;
@@ -44,9 +44,8 @@ final class StripeRepair {
     private final List<Stripe> stripes;
     private final Set<Fragment> damaged = new HashSet<>();
 
-/** Those of them that still take space. */
-private final Set<Fragment> corrupt = new HashSet<>();
-
+    /** Those of them that still take space. */
+    private final Set<Fragment> corrupt = new HashSet<>();
 
     /** The fragments whose devices a node lists, and which did not answer. */
     private final Set<Fragment> silent = new HashSet<>();
@@ -199,9 +198,9 @@ private final Set<Fragment> corrupt = new HashSet<>();
                     term.group.shard(),
                     reply -> {
                         if (reply.status() == Status.DAMAGED) {
-corrupt.add(fragment);
-}
-if (reply.status() == Status.DAMAGED
+                            corrupt.add(fragment);
+                        }
+                        if (reply.status() == Status.DAMAGED
                                 || (reply.status() == Status.DONE
                                         && reply.digest() != fragment.digest())) {
                             noteDamage(fragment);
@@ -270,7 +269,10 @@ if (reply.status() == Status.DAMAGED
         int width = stripe.code().width();
         int fragment = step % width;
         Fragment present = stripe.fragments().get(fragment);
-        Runnable next = step + 1 < 2 * width ? () -> repair(index, step + 1, then) : () -> term.group.shard().execute(() -> repair(index + 1, 0, then));
+        Runnable next =
+                step + 1 < 2 * width
+                        ? () -> repair(index, step + 1, then)
+                        : () -> term.group.shard().execute(() -> repair(index + 1, 0, then));
         if (isGone(present) != (step < width)) {
             next.run();
             return;
@@ -305,10 +307,12 @@ if (reply.status() == Status.DAMAGED
                         return;
                     }
                     movedBytes += blocks.data().length();
-                    boolean isFreed = (!damaged.contains(present) || corrupt.contains(present)) && term.mayWork();
- int freed = isFreed ? blocks.count() : 0;
- writes.willFree(present.device(), freed);
- writes.store(
+                    boolean isFreed =
+                            (!damaged.contains(present) || corrupt.contains(present))
+                                    && term.mayWork();
+                    int freed = isFreed ? blocks.count() : 0;
+                    writes.willFree(present.device(), freed);
+                    writes.store(
                             stripe,
                             fragment,
                             blocks,
@@ -338,7 +342,7 @@ if (reply.status() == Status.DAMAGED
         for (int index = from; index < stripes.size(); index++) {
             Stripe stripe = stripes.get(index);
             int bad = count(stripe, damaged::contains);
-int missing = bad + count(stripe, this::isGone);
+            int missing = bad + count(stripe, this::isGone);
             if (stripe.isTombstone()) {
                 remnants.set(index);
                 damage.add(Kind.LOST, stripe.blocksAt(_ -> true), 0);
@@ -422,9 +426,17 @@ int missing = bad + count(stripe, this::isGone);
             DeviceId device = stripe.fragments().get(i).device();
             NodeRecord listing = term.environment.coding().fragments().nodeOf(device);
             NodeId holder = writes.coding.holders().get(device);
-            NodeRecord node = listing != null || isLost || holder == null ? listing : term.group.view().nodes().get(holder);
+            NodeRecord node =
+                    listing != null || isLost || holder == null
+                            ? listing
+                            : term.group.view().nodes().get(holder);
             if (i != fragment) {
-                writes.coding.layout().find(device).map(Target::domain).or(() -> Optional.ofNullable(node).map(NodeRecord::failureDomain)).ifPresent(domains::add);
+                writes.coding
+                        .layout()
+                        .find(device)
+                        .map(Target::domain)
+                        .or(() -> Optional.ofNullable(node).map(NodeRecord::failureDomain))
+                        .ifPresent(domains::add);
             }
         }
         return domains;

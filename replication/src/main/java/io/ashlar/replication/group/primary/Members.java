@@ -6,7 +6,6 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
-import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.wire.GroupMessage.ReconcileReply;
@@ -149,9 +148,14 @@ final class Members {
     /** Whether all secondaries' devices have their headroom. They report that from version 4 on. */
     boolean haveHeadroom() {
         PgConfig config = group.view().placementGroups().get(group.id());
-        return config != null && (group.view().versions().active() < 4
-                || config.members().values().stream().filter(member -> secondaries.containsKey(member.node()))
-                        .allMatch(member -> environment.leases().hasHeadroom(member.process(), member.device())));
+        return config != null
+                && (group.view().versions().active() < 4
+                        || config.members().values().stream()
+                                .filter(member -> secondaries.containsKey(member.node()))
+                                .allMatch(member ->
+                                        environment
+                                                .leases()
+                                                .hasHeadroom(member.process(), member.device())));
     }
 
     /** Whether all secondaries' devices are writable, as last reported. */

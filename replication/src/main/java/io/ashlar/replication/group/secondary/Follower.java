@@ -30,10 +30,10 @@ import io.ashlar.replication.wire.GroupMessage.ReconcileReply;
 import io.ashlar.replication.wire.GroupMessage.ReconcileRequest;
 import io.ashlar.replication.wire.ScrubMessage;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * Owned by the group's shard.
  */
 public final class Follower {
-    private static final long SPACE_RETRY_NANOS = 60_000_000_000L;
+    private static final long SPACE_RETRY_NANOS_MIN = 60_000_000_000L;
+    private static final long SPACE_RETRY_NANOS_MAX = 15 * SPACE_RETRY_NANOS_MIN;
 
     /** The term being followed. {@code next} is 0 until the term's first entry arrives. */
     static final class FollowedTerm {
@@ -61,7 +62,10 @@ public final class Follower {
         boolean isRebuild;
 
         /** The chunks that the replica has already; listed only if the device lacks headroom. */
-        final Set<ChunkId> stored = new HashSet<>();
+        final NavigableSet<ChunkId> stored = new TreeSet<>();
+
+        /** Whether a copy was refused for lack of space, so that the catch-up cannot succeed. */
+        boolean hasSkipped;
 
         boolean isCaughtUp;
         long next;
@@ -97,6 +101,8 @@ public final class Follower {
 
     /** Whether the last catch-up ended for lack of space. */
     private boolean lackedSpace;
+
+    private long spaceRetryNanos;
 
     /** Whether the replica has changed its device, and has not begun to catch up there. */
     private boolean isSwitched;
@@ -138,7 +144,14 @@ public final class Follower {
 
     /** Whether a catch-up that lacked space should wait. Another may have less to copy. */
     public boolean waitsForSpace(long nowNanos) {
-        return nowNanos - progressNanos < SPACE_RETRY_NANOS && lacksSpace();
+        return nowNanos - progressNanos < spaceRetryNanos && lacksSpace();
+    }
+
+    private void abortForSpace(FollowedTerm term) {
+        lackedSpace = true;
+        spaceRetryNanos =
+                Math.clamp(2 * spaceRetryNanos, SPACE_RETRY_NANOS_MIN, SPACE_RETRY_NANOS_MAX);
+        abortCatchUp(term);
     }
 
     /** Below its minimum of replicas, a group takes neither writes nor trims. */
@@ -367,8 +380,13 @@ public final class Follower {
                 && copy.blocks().bytesSet() > 0
                 && !term.stored.contains(copy.range().chunk())
                 && !mayGrow()) {
-            lackedSpace = true;
-            abortCatchUp(term);
+            term.hasSkipped = true;
+            // The rest may still trim chunks that the replica has, and so make room.
+            if (term.stored.higher(copy.range().chunk()) == null) {
+                abortForSpace(term);
+            } else {
+                send(from, new CopyAck(pg, term.learnId, copy.range().count() * Sizes.BLOCK_BYTES));
+            }
             return;
         }
         int bytes = copy.range().count() * Sizes.BLOCK_BYTES;
@@ -419,6 +437,11 @@ public final class Follower {
         if (term == null || term.learnId != done.learnId()) {
             return;
         }
+        if (term.hasSkipped) {
+            abortForSpace(term);
+            return;
+        }
+        spaceRetryNanos = 0;
         if (replica.lastSequence() > 0
                 && !done.entries().isEmpty()
                 && done.entries().getLast().sequence() < term.next - 1) {
