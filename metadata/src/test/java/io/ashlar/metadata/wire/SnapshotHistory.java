@@ -555,7 +555,8 @@ final class SnapshotHistory {
                         List.of());
         state =
                 state.withGroup(
-                        groups.iterator()
+                        state.groupsOf(coded.id())
+                                .iterator()
                                 .next()
                                 .with(RestartPoints.NONE.since(2).with(5, 70, true)));
         state =
