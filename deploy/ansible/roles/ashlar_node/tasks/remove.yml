@@ -20,13 +20,17 @@
     ashlar_node_records: >-
       {{ (ashlar_node_status.stdout | from_json).nodes | selectattr('id', 'equalto', hostvars[node].ashlar_node_id | int) }}
 
-- name: Check that its replicas have somewhere to go
+- name: Check that its replicas and fragments have somewhere to go
   ansible.builtin.assert:
-    that: domains | length >= status.pools | map(attribute='replicas') | max
-    fail_msg: Only the failure domains {{ domains | join(', ') }} would be left; add a node first.
+    that: domains | length >= needed | int
+    fail_msg: Only the failure domains {{ domains | join(', ') }} would be left, and a pool needs {{ needed }}; add a node first.
     quiet: true
   vars:
     status: "{{ ashlar_node_status.stdout | from_json }}"
+    codes: "{{ status.pools | map(attribute='coding.code', default='') | select }}"
+    needed: >-
+      {{ (status.pools | map(attribute='replicas') | list
+          + codes | map('split', '+') | map('map', 'int') | map('sum') | list) | max }}
     domains: >-
       {{ status.nodes | rejectattr('id', 'equalto', hostvars[node].ashlar_node_id | int)
          | map(attribute='failureDomain') | unique }}
@@ -34,21 +38,10 @@
 - name: Drain, stop and remove it
   when: ashlar_node_records | length > 0 and not ansible_check_mode
   block:
-    - name: Start draining the node
-      ansible.builtin.command: ashlar node drain {{ hostvars[node].ashlar_node_id | int }} --local
-      changed_when: true
-      when: ashlar_node_records[0].adminState != 'DRAINING'
-
-    - name: Wait until it holds nothing
-      ansible.builtin.command: ashlar node show {{ hostvars[node].ashlar_node_id | int }} --local -o json
-      changed_when: false
-      register: ashlar_node_drained
-      until: >-
-        ashlar_node_drained.rc == 0
-        and (ashlar_node_drained.stdout | from_json).replicas == 0
-        and (ashlar_node_drained.stdout | from_json).volumes == 0
-      retries: "{{ ashlar_drain_timeout | int // 5 }}"
-      delay: 5
+    - name: Drain the node
+      ansible.builtin.import_tasks: drain.yml
+      vars:
+        ashlar_node_to_drain: "{{ ashlar_node_records[0] }}"
 
     - name: Wait until the cluster can do without it
       ansible.builtin.import_tasks: ok_to_stop.yml
