@@ -163,7 +163,8 @@ class FoundingTest {
             metadata.apply(
                     new ClusterCommand.DescribeNode(
                             new ClusterCommand.Announce(
-                                    new ClusterCommand.ReturnNode(node), Build.CURRENT),
+                                    new ClusterCommand.ReturnNode(node),
+                                    new Build("x", 1, 2 + node.id().value())),
                             new NodeTraits(false, "", classes)));
         }
         shard.fireTimers();
