@@ -55,7 +55,7 @@ final class RecoveryIT {
 
     @Test
     void everyProcedureIsFollowedHere() throws IOException {
-        assertThat(Site.procedures().keySet())
+        assertThat(site.procedures().keySet())
                 .containsExactlyInAnyOrder(
                         BACKUPS,
                         LOST_LOG,

@@ -29,7 +29,7 @@ final class RestoredImageIT {
                 Files.createDirectories(ROOT.resolve(test.getTestMethod().orElseThrow().getName()));
         Site.delete(root);
         site = new Site(root);
-        site.foundWithWitness();
+        site.foundWithWitness(false);
         db = site.create("db", 32);
         site.write("db", db);
     }

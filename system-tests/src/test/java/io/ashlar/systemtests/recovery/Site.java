@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Three nodes on which the procedures of docs/recovery.md run, and a host that uses volumes. */
+/** The nodes on which the procedures of a page of the manual run, and a host that uses volumes. */
 final class Site {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Pattern LINE = Pattern.compile(" {4}(\\S.*?)\\s+# on nodes? ([0-9, ]+)");
@@ -55,7 +55,7 @@ final class Site {
             cd "$MACHINE"
             ashlar() {
                 case "$1 $2 $3" in
-                    "node rejoin --token" | "node rejoin --from")
+                    "node rejoin --token" | "node rejoin --from" | "node join --token")
                         set -- "$@" --config=etc/node.yaml --metadata=metadata --port-offset="$OFFSET" ;;
                     "node rejoin "* | "node enroll "* | "cluster secure "* | "recovery survey "* | "recovery start "*)
                         set -- "$@" --config=etc/node.yaml ;;
@@ -69,13 +69,20 @@ final class Site {
     final Machines machines;
 
     private final Path root;
+    private final String page;
     private final Set<Integer> running = new TreeSet<>();
     private final Random random = new Random(39);
     private String token = "";
     private boolean isSecure;
     private boolean hasWitness;
 
+    /** For the procedures of docs/recovery.md. */
     Site(Path root) {
+        this(root, "docs/recovery.md");
+    }
+
+    Site(Path root, String page) {
+        this.page = page;
         this.root = root;
         this.machines = new Machines(root, NETWORK);
     }
@@ -98,10 +105,10 @@ final class Site {
         awaitHealthy();
     }
 
-    /** An open cluster whose node 3 is a witness. */
-    void foundWithWitness() throws Exception {
+    /** Node 3 is the witness. */
+    void foundWithWitness(boolean secure) throws Exception {
         hasWitness = true;
-        found(false);
+        found(secure);
     }
 
     private boolean isWitness(int node) {
@@ -150,7 +157,7 @@ final class Site {
         }
     }
 
-    /** Every replica is in sync, and every node votes. */
+    /** Every replica is in sync, and three voters are up. */
     void awaitHealthy() throws Exception {
         Waiting.until(
                 "the cluster is healthy",
@@ -185,6 +192,10 @@ final class Site {
                 .valueStream()
                 .filter(each -> each.path("code").asString().equals(code))
                 .findFirst();
+    }
+
+    JsonNode get(String path) throws Exception {
+        return get(anyNode(), path);
     }
 
     /** Asks an open node directly, which is much cheaper than the command. */
@@ -261,6 +272,7 @@ final class Site {
 
     /** Runs a command as root on a server. */
     Program.Result run(int node, String command) throws Exception {
+        Files.createDirectories(machines.file(node, "disk"));
         String local =
                 command.replaceAll("192\\.0\\.2\\.(\\d):/etc/ashlar", "../machine$1/etc")
                         .replaceAll("192\\.0\\.2\\.(\\d):", "../machine$1/")
@@ -278,17 +290,17 @@ final class Site {
         return Program.run(Machines.TIMEOUT, environment, List.of("sh", "-c", SHELL + local));
     }
 
-    private static List<Matcher> commands(String heading) throws IOException {
+    private List<Matcher> commands(String heading) throws IOException {
         List<Matcher> commands = procedures().get(heading);
         assertThat(commands).as(heading).isNotEmpty();
         return commands;
     }
 
     /** The commands of the page, by their heading. */
-    static Map<String, List<Matcher>> procedures() throws IOException {
+    Map<String, List<Matcher>> procedures() throws IOException {
         Map<String, List<Matcher>> procedures = new TreeMap<>();
         String heading = "";
-        for (String line : Files.readAllLines(HOME.resolve("docs/recovery.md"))) {
+        for (String line : Files.readAllLines(HOME.resolve(page))) {
             if (line.startsWith("#")) {
                 heading = line.replaceFirst("#+ ", "");
             } else if (line.startsWith("    ")) {
