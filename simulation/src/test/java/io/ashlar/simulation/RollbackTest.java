@@ -146,7 +146,7 @@ final class RollbackTest {
         }
     }
 
-    /** The checks read a block where it was written, and take any damage for a lost write. */
+    /** The checks do not follow splits, and would take a corrupt block for a lost write. */
     private static Options checkable(Options options) {
         Set<FaultKind> kinds = EnumSet.copyOf(options.faults().kinds());
         kinds.removeAll(

@@ -51,6 +51,7 @@ public final class ControlPlaneStart {
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneStart.class);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(20);
+    private static final int QUERY_ATTEMPTS = 4;
     private static final Duration RETRY = Duration.ofMillis(500);
 
     private final MetadataFiles files;
@@ -121,7 +122,7 @@ public final class ControlPlaneStart {
                     "this node has no Raft log, but its data disks are of a cluster that exists; remove 'bootstrap', and run"
                             + " 'ashlar node rejoin', or 'ashlar recovery start' if a majority of the voters is lost");
         }
-        NavigableMap<Long, List<Voter>> answers = repair.generationsOf(peers);
+        NavigableMap<Long, List<Voter>> answers = askPeers();
         boolean isNewNode =
                 stored.isEmpty()
                         && !isVoter()
@@ -141,6 +142,17 @@ public final class ControlPlaneStart {
                     WENT_BACK.getBytes(StandardCharsets.US_ASCII),
                     DurableFile.PRIVATE);
         }
+    }
+
+    /** On a busy machine, loading the Raft client can take longer than a query may. */
+    private NavigableMap<Long, List<Voter>> askPeers() {
+        NavigableMap<Long, List<Voter>> answers = repair.generationsOf(peers);
+        for (int attempt = 1;
+                attempt < QUERY_ATTEMPTS && answers.isEmpty() && history.hasHistory();
+                attempt++) {
+            answers = repair.generationsOf(peers);
+        }
+        return answers;
     }
 
     private void rejoin(Clock clock) throws IOException {

@@ -62,7 +62,10 @@ final class RestoredImageIT {
         site.start(1, 3);
         site.verify("db", old);
         site.write("db", old);
-        assertThat(site.refusal(2)).contains("newer data", "Nothing was changed");
+        String refusal = site.refusal(2);
+        // If no peer answered in time, it has halted at the first state of the other history.
+        assertThat(refusal.contains("again to see what to do") ? site.refusal(2) : refusal)
+                .contains("newer data", "Nothing was changed");
         JsonNode condition = site.awaitCondition("NEWER_DATA_KEPT");
         assertThat(condition.path("severity").asString()).isEqualTo("CRITICAL");
         assertThat(condition.path("message").asString()).contains("node 2");
