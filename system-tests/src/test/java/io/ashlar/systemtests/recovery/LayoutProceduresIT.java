@@ -1,12 +1,16 @@
 package io.ashlar.systemtests.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.multipath.HardError;
 import io.ashlar.systemtests.security.Machines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +29,12 @@ final class LayoutProceduresIT {
     private static final String WITNESS_REINSTALLED = "The witness was reinstalled";
     private static final String THIRD_SERVER = "A third server is added";
     private static final String WITNESS_REMOVED = "The witness is removed";
+    private static final String SITE_LOST = "A site is lost for good";
+    private static final String NODES_REMOVED = "The lost nodes are removed";
+    private static final String SITE_BUILT = "The site is built again";
+    private static final String CLASS_FULL = "A class is full";
+    private static final String CLASS_LOST = "A node has lost its last disk of a class";
+    private static final String INDEX_LOST = "An index SSD is lost";
 
     private Site site;
 
@@ -40,9 +50,11 @@ final class LayoutProceduresIT {
     @AfterEach
     void end() throws Exception {
         site.machines.killAll();
-        for (int node = 1; node <= 4; node++) {
-            if (Files.exists(site.machines.file(node, "disk"))) {
-                site.erase(node, "disk");
+        for (int node = 1; node <= 7; node++) {
+            for (String disk : List.of("disk", "hdd", "index")) {
+                if (Files.exists(site.machines.file(node, disk))) {
+                    site.erase(node, disk);
+                }
             }
         }
     }
@@ -51,7 +63,16 @@ final class LayoutProceduresIT {
     void everyProcedureIsFollowedHere() throws IOException {
         assertThat(site.procedures().keySet())
                 .containsExactlyInAnyOrder(
-                        SERVER_REPLACED, WITNESS_REINSTALLED, THIRD_SERVER, WITNESS_REMOVED);
+                        SERVER_REPLACED,
+                        WITNESS_REINSTALLED,
+                        THIRD_SERVER,
+                        WITNESS_REMOVED,
+                        SITE_LOST,
+                        NODES_REMOVED,
+                        SITE_BUILT,
+                        CLASS_FULL,
+                        CLASS_LOST,
+                        INDEX_LOST);
     }
 
     @Test
@@ -86,10 +107,151 @@ final class LayoutProceduresIT {
         site.write("db", db);
     }
 
+    @Test
+    void aLostSiteIsGivenUpAndBuiltAgain() throws Exception {
+        site.foundWithWitness(true);
+        for (int node : List.of(4, 5)) {
+            site.machines
+                    .setUp(
+                            node,
+                            "node",
+                            "join",
+                            "--token=" + site.machines.joinToken(1),
+                            "--site=" + (node == 4 ? "east" : "west"))
+                    .orThrow();
+        }
+        site.start(4, 5);
+        run(
+                "node set 1 --site east",
+                "node set 2 --site west",
+                "pool set default --sites east,west");
+        awaitReplicas(4);
+        site.awaitHealthy(5);
+        byte[] db = site.create("db", 16);
+        site.write("db", db);
+
+        lose(2, 5);
+        site.write("db", db);
+        site.follow(SITE_LOST);
+        awaitEmpty(2);
+        awaitEmpty(5);
+        site.follow(NODES_REMOVED);
+        site.awaitHealthy();
+        site.write("db", db);
+
+        site.follow(SITE_BUILT);
+        awaitReplicas(4);
+        site.awaitHealthy(5);
+        site.kill(1, 4);
+        site.verify("db", db);
+        site.write("db", db);
+    }
+
+    @Test
+    void aPoolLeavesAClassThatHasLostADiskOrIsFull() throws Exception {
+        site.found(false);
+        site.machines.stop(1, 2, 3);
+        for (int node = 1; node <= 3; node++) {
+            addHdd(node);
+        }
+        site.start(1, 2, 3);
+        run("pool set default --class ssd");
+        awaitReplicas(3);
+        byte[] db = site.create("db", 16);
+        site.write("db", db);
+
+        site.kill(3);
+        Path ssd = site.machines.file(3, "disk");
+        Path unplugged = Files.move(ssd, ssd.resolveSibling("unplugged"));
+        Files.createDirectory(ssd);
+        site.start(3);
+        site.awaitCondition("LAYOUT_UNSAFE");
+        site.follow(CLASS_LOST);
+        awaitReplicas(3);
+        site.verify("db", db);
+
+        site.kill(3);
+        Files.delete(ssd);
+        Files.move(unplugged, ssd);
+        site.start(3);
+        run("pool set default --class ssd");
+        awaitReplicas(3);
+        site.create("filler", 512);
+        assertThatThrownBy(() -> site.fill("filler")).isInstanceOf(HardError.class);
+        site.awaitCondition("DEVICE_FULL");
+        site.follow(CLASS_FULL);
+        Waiting.until(
+                "no device is nearly full",
+                Machines.TIMEOUT,
+                () ->
+                        site.get("/v1/nodes").findValues("hasHeadroom").stream()
+                                .allMatch(each -> each.asBoolean()));
+        site.write("db", db);
+        site.verify("db", db);
+    }
+
+    private void addHdd(int node) throws IOException {
+        Path ssd = site.machines.file(node, "disk");
+        Path hdd = Files.createDirectory(site.machines.file(node, "hdd"));
+        Path file = site.machines.configuration(node);
+        Files.writeString(
+                file,
+                Files.readString(file).replaceFirst("(?m)^dataDirectories:.*\n", "")
+                        + """
+                        dataDirectories: [%1$s, %2$s]
+                        deviceClasses: {%1$s: ssd, %2$s: hdd}
+                        limits: {deviceBytes: 384MiB, deviceReserveBytes: 16MiB}
+                        """
+                                .formatted(ssd, hdd));
+    }
+
+    @Test
+    void theDevicesOfAnIndexSsdAreReplacedUnlessTheyHaveTheLastCopy() throws Exception {
+        site.foundWithWitness(false);
+        byte[] db = site.create("db", 16);
+        site.write("db", db);
+        site.machines.stop(1, 2);
+        for (int node = 1; node <= 2; node++) {
+            Path index = Files.createDirectory(site.machines.file(node, "index"));
+            Files.writeString(
+                    site.machines.configuration(node),
+                    "indexDirectories: {%s: %s}\n"
+                            .formatted(site.machines.file(node, "disk"), index),
+                    StandardOpenOption.APPEND);
+        }
+        site.start(1, 2);
+        site.awaitHealthy();
+
+        site.kill(1, 2);
+        Files.move(site.machines.file(1, "index"), site.machines.file(1, "unmounted"));
+        Files.createDirectory(site.machines.file(1, "index"));
+        site.erase(2, "index");
+        site.start(1, 2);
+        assertThat(site.awaitCondition("DEVICE_FAILED").path("remedy").asString())
+                .contains("do not replace");
+        assertThatThrownBy(() -> site.follow(INDEX_LOST)).hasMessageContaining("last replica");
+
+        site.kill(1);
+        Files.delete(site.machines.file(1, "index"));
+        Files.move(site.machines.file(1, "unmounted"), site.machines.file(1, "index"));
+        site.start(1);
+        site.verify("db", db);
+        site.follow(INDEX_LOST);
+        site.awaitHealthy();
+        site.kill(1);
+        site.verify("db", db);
+    }
+
     private void lose(int... nodes) throws Exception {
         site.kill(nodes);
         for (int node : nodes) {
             Site.delete(site.machines.file(node, ""));
+        }
+    }
+
+    private void run(String... commands) throws Exception {
+        for (String command : commands) {
+            site.run(1, "ashlar " + command).orThrow();
         }
     }
 

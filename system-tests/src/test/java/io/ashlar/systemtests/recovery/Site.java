@@ -157,8 +157,12 @@ final class Site {
         }
     }
 
-    /** Every replica is in sync, and three voters are up. */
     void awaitHealthy() throws Exception {
+        awaitHealthy(3);
+    }
+
+    /** Every replica is in sync, and this many voters are up. */
+    void awaitHealthy(int voters) throws Exception {
         Waiting.until(
                 "the cluster is healthy",
                 Machines.TIMEOUT,
@@ -171,7 +175,7 @@ final class Site {
                                                     node.path("up").asBoolean()
                                                             && node.path("voter").asBoolean())
                                             .count()
-                                    == 3;
+                                    == voters;
                 },
                 () -> machines.asRoot(1, "status").output());
     }
@@ -279,6 +283,7 @@ final class Site {
                         .replace("192.0.2.", NETWORK)
                         .replace("/etc/ashlar", "etc")
                         .replace("/srv/ashlar/disk1", "disk")
+                        .replace("/srv/ashlar/index", machines.file(node, "index").toString())
                         .replace("TOKEN", token);
         Map<String, String> environment =
                 Map.of(
@@ -342,6 +347,17 @@ final class Site {
                 random.nextBytes(piece);
                 host.write(offset / SECTOR_BYTES, piece);
                 System.arraycopy(piece, 0, contents, offset, PIECE_BYTES);
+            }
+        }
+    }
+
+    /** Writes a whole volume, which may fill the disks. */
+    void fill(String volume) throws Exception {
+        byte[] piece = new byte[PIECE_BYTES];
+        random.nextBytes(piece);
+        try (MultipathClient host = attach(volume)) {
+            for (long block = 0; block < host.blocks(); block += PIECE_BYTES / SECTOR_BYTES) {
+                host.write(block, piece);
             }
         }
     }
