@@ -104,6 +104,7 @@ public final class Contents {
 
     private ProcessId anyProcess() {
         return cluster.newest().servers().stream()
+                .filter(node -> node.adminState() == NodeRecord.AdminState.ACTIVE)
                 .map(NodeRecord::process)
                 .filter(process -> cluster.isUp(process.node()))
                 .findFirst()
