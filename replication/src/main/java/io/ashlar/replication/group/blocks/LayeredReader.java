@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,6 +118,58 @@ public final class LayeredReader {
      * @param unavailable runs instead if the base or the fragments do not answer
      */
     public void complete(
+            Underlay underlay,
+            BlockRange range,
+            Blocks own,
+            Consumer<@Nullable Blocks> done,
+            Runnable unavailable) {
+        completeAtOnce(
+                underlay,
+                range,
+                own,
+                all -> {
+                    if (all == null && !IntStream.range(0, own.count()).allMatch(own::isAbsent)) {
+                        // The lost block may be one that the newest layer has overwritten.
+                        completeInHalves(underlay, range, own, done, unavailable);
+                    } else {
+                        done.accept(all);
+                    }
+                },
+                unavailable);
+    }
+
+    private void completeInHalves(
+            Underlay underlay,
+            BlockRange range,
+            Blocks own,
+            Consumer<@Nullable Blocks> done,
+            Runnable unavailable) {
+        int half = range.count() / 2;
+        int rest = range.count() - half;
+        complete(
+                underlay,
+                new BlockRange(range.chunk(), range.first(), half),
+                own.part(0, half),
+                first -> {
+                    if (first == null) {
+                        done.accept(null);
+                        return;
+                    }
+                    complete(
+                            underlay,
+                            new BlockRange(range.chunk(), range.first() + half, rest),
+                            own.part(half, rest),
+                            second ->
+                                    done.accept(
+                                            second == null
+                                                    ? null
+                                                    : Blocks.joined(List.of(first, second))),
+                            unavailable);
+                },
+                unavailable);
+    }
+
+    private void completeAtOnce(
             Underlay underlay,
             BlockRange range,
             Blocks own,
