@@ -19,7 +19,7 @@ class ReleaseVersionTest {
             value = {
                 "pom.xml | <version>(.*?)</version>",
                 "bin/ashlar | ashlar-cli-(.*?)[.]jar",
-                "CHANGELOG.md | (?m)^## (.*)",
+                "CHANGELOG.md | (?m)^## (?!Unreleased$)(.*)",
                 "api/src/main/resources/io/ashlar/api/openapi.yaml | x-ashlar-release: (.*)",
                 "integrations/kubernetes/chart/Chart.yaml | (?m)^version: (.*)",
                 "integrations/kubernetes/chart/Chart.yaml | (?m)^appVersion: (.*)",

@@ -25,11 +25,13 @@ final class ReconcileMemoryTest {
     void aRestartReadsNoMoreThanTheBudgetAtATime() {
         // Catch-up reads, too, by a budget of its own: here a mebibyte for each of two learners.
         ReplicationSettings settings = ReplicationSettings.DEFAULT.withLearning(MIB);
+        // As before format version 4, idle logs keep their last entries above the commit point.
+        PgRules rules = PgRules.without(PgRules.Rule.STORE_COMMIT_POINT);
         SimulatedCluster cluster =
                 new SimulatedCluster(
                         SEED,
                         Options.random(SEED).on(new Options.Cluster(3, 1, 3, 2, GROUPS)),
-                        new ReplicationProgram(PgRules.ALL, settings),
+                        new ReplicationProgram(rules, settings),
                         false);
         SimWorld world = cluster.world();
         cluster.setWorking(false);
