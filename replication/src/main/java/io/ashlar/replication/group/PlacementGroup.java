@@ -685,6 +685,7 @@ public final class PlacementGroup {
                 }
             }
             case GroupMessage.LearnStart start -> {
+                follower.endSupersededCatchUp(from, start);
                 // During a move, this answers a join from before the last promotion.
                 if (acceptsEpoch(start.epoch(), start.primaryEpoch())
                         && !location.isMoving()

@@ -294,6 +294,17 @@ public final class Follower {
         }
     }
 
+    /**
+     * The primary has replaced the present catch-up, also if this node refuses the new one. Its
+     * acknowledgements would count as the new one's progress, and neither side would time out.
+     */
+    public void endSupersededCatchUp(ProcessId from, LearnStart start) {
+        FollowedTerm term = followed(from, start.primaryEpoch());
+        if (term != null && term.learnId != 0 && term.learnId < start.learnId()) {
+            following = null;
+        }
+    }
+
     public void onLearnStart(ProcessId from, LearnStart start) {
         if ((environment.rules().has(Rule.INCARNATION)
                         && start.incarnation() != environment.self().incarnation())
