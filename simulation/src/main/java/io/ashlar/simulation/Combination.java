@@ -35,6 +35,33 @@ final class Combination {
         return new Combination(seed).addTo(Options.random(seed));
     }
 
+    /** One of the layouts of docs/layouts.md, for {@link Scenario#CHECKED_LAYOUTS}. */
+    static Options inLayout(long seed) {
+        return new Combination(seed).inLayout(Options.random(seed), (int) (seed % 3));
+    }
+
+    private Options inLayout(Options drawn, int layout) {
+        Options.Cluster shape =
+                switch (layout) {
+                    case 0 -> Options.Cluster.twoServers(1 + random.nextInt(2), 2);
+                    case 1 -> Options.Cluster.twoSites(2 + random.nextInt(2), 2);
+                    default ->
+                            Options.Cluster.classes(
+                                    3 + random.nextInt(3), 2 + random.nextInt(2), 2);
+                };
+        Options.Load load = has() ? drawn.load().photographed() : drawn.load();
+        return drawn.on(shape)
+                .under(has() ? load.grafted() : load)
+                .with(
+                        new Options.Operation(
+                                FormatVersion.NEWEST.number(),
+                                true,
+                                false,
+                                !shape.hasWitness(),
+                                random.chance(0.4),
+                                true));
+    }
+
     private boolean has() {
         return random.chance(share);
     }

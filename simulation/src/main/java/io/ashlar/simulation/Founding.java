@@ -2,6 +2,7 @@ package io.ashlar.simulation;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.Placement;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -45,6 +47,9 @@ record Founding(
     static final long GROWTH_BYTES = 24 * 1024;
 
     static final String POOL = "pool";
+
+    private static final PoolLayout TIERED =
+            new PoolLayout(List.of(), Optional.of(DeviceClass.SSD), Optional.of(DeviceClass.HDD));
 
     /** Final size of a workload volume. */
     static long fullBytes(Options options) {
@@ -74,10 +79,11 @@ record Founding(
         if (options.cluster().layout() != Options.Layout.ONE_ROOM) {
             nodes.forEach(node -> log.applySurely(node.registration(node.record(), node.build())));
         }
-        if (options.cluster().layout() == Options.Layout.TWO_SITES) {
-            createSpanningPool(options.cluster(), log);
-        } else {
-            createPools(options, world, log, owners.stream().map(SimNode::id).toList());
+        switch (options.cluster().layout()) {
+            case TWO_SITES -> createPool(options.cluster(), PoolLayout.in(Options.SITES), log);
+            case CLASSES -> createPool(options.cluster(), TIERED, log);
+            case ONE_ROOM, TWO_SERVERS ->
+                    createPools(options, world, log, owners.stream().map(SimNode::id).toList());
         }
         List<VolumeId> volumes = new ArrayList<>();
         List<Region> regions = new ArrayList<>();
@@ -108,8 +114,7 @@ record Founding(
                 options.load().remaps() ? createUnmapped(log, first) : null);
     }
 
-    private static void createSpanningPool(Options.Cluster shape, SimControlLog log) {
-        PoolLayout layout = PoolLayout.in(Options.SITES);
+    private static void createPool(Options.Cluster shape, PoolLayout layout, SimControlLog log) {
         List<Placement> groups =
                 Planner.place(shape.groups(), shape.replicas(), layout, log.newest().servers());
         log.applySurely(

@@ -79,9 +79,18 @@ public record Options(
             return new Cluster(2 * serversPerSite + 1, 1, 4, 2, groups, Layout.TWO_SITES);
         }
 
+        /** Replicas on SSDs and fragments on HDDs. Each node has both. */
+        public static Cluster classes(int nodes, int devicesPerNode, int groups) {
+            return new Cluster(nodes, devicesPerNode, 3, 2, groups, Layout.CLASSES);
+        }
+
+        public boolean hasWitness() {
+            return layout == Layout.TWO_SERVERS || layout == Layout.TWO_SITES;
+        }
+
         /** The witness is the last node. */
         public boolean isWitness(NodeId node) {
-            return layout != Layout.ONE_ROOM && node.value() == nodes;
+            return hasWitness() && node.value() == nodes;
         }
 
         /** Servers belong to the sites in turn; empty for none. */
@@ -96,7 +105,8 @@ public record Options(
     public enum Layout {
         ONE_ROOM,
         TWO_SERVERS,
-        TWO_SITES;
+        TWO_SITES,
+        CLASSES;
     }
 
     /**

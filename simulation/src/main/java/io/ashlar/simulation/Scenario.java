@@ -493,6 +493,8 @@ public enum Scenario {
             withLayout(drawn, Options.Cluster.twoSites(drawn.cluster().inSyncMin() + 1, 2))
                     .withReaders()),
 
+    /** A witness, two sites or classes, with the checks of health, background work and space. */
+    CHECKED_LAYOUTS(drawn -> drawn),
     /** Erasure codes on up to six nodes, under the random faults of {@link #ANYTHING}. */
     STRIPES(drawn ->
             encoding(
@@ -594,6 +596,9 @@ public enum Scenario {
     public Options options(long seed) {
         if (this == COMBINED) {
             return Combination.of(seed);
+        }
+        if (this == CHECKED_LAYOUTS) {
+            return Combination.inLayout(seed);
         }
         Options drawn = options.apply(Options.random(seed));
         boolean isRandom = this == ANYTHING || this == SPLITS;

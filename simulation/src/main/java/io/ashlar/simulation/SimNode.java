@@ -8,6 +8,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeTraits;
@@ -29,6 +30,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -163,7 +166,26 @@ final class SimNode {
         return shape.layout() == Options.Layout.ONE_ROOM
                 ? announce
                 : new ClusterCommand.DescribeNode(
-                        announce, new NodeTraits(isWitness(), shape.siteOf(id), new TreeMap<>()));
+                        announce, new NodeTraits(isWitness(), shape.siteOf(id), classesOf(record)));
+    }
+
+    /** In a layout with classes, the disks are SSDs and HDDs in turn. */
+    private SortedMap<DeviceId, DeviceClass> classesOf(NodeRecord record) {
+        SortedMap<DeviceId, DeviceClass> classes = new TreeMap<>();
+        if (cluster.options().cluster().layout() == Options.Layout.CLASSES) {
+            for (DeviceId device : record.devices()) {
+                boolean isSsd = disks.indexOf(diskOf(device)) % 2 == 0;
+                classes.put(device, isSsd ? DeviceClass.SSD : DeviceClass.HDD);
+            }
+        }
+        return classes;
+    }
+
+    /** Whether all its disks have failed, or all of one class. */
+    boolean lacksDisks() {
+        return cluster.options().cluster().layout() == Options.Layout.CLASSES
+                ? Set.copyOf(classesOf(record()).values()).size() < 2
+                : disks.stream().allMatch(SimDisk::hasFailed);
     }
 
     /** Starts a new process with the working disks, of which there may be none. */

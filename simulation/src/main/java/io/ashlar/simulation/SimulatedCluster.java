@@ -148,7 +148,7 @@ public final class SimulatedCluster
         log.observe(this::tellOfNewConfigurations);
         nodes.values().forEach(SimNode::start);
         world.after(LEASE_CHECK_NANOS, this::checkLeases);
-        if (options.cluster().layout() != Options.Layout.ONE_ROOM) {
+        if (options.cluster().hasWitness()) {
             new LeaderTransfers(this).tick();
         }
         SimNode.Life first = nodes.firstEntry().getValue().life();
@@ -1003,7 +1003,7 @@ public final class SimulatedCluster
         for (SimNode node : nodes.values()) {
             node.disks().forEach(disk -> disk.slowDown(0));
             fillDisk(node.id(), false, false);
-            if (node.disks().stream().allMatch(SimDisk::hasFailed)) {
+            if (node.lacksDisks()) {
                 replaceFailedDisks(node.id());
             }
             if (node.isUp()) {

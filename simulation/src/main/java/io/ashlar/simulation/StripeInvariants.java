@@ -14,6 +14,7 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
@@ -327,12 +328,13 @@ final class StripeInvariants {
     /** Whether every group has adapted to a layout that has exactly the working disks. */
     boolean isSettled() {
         ControlState state = cluster.newest();
-        FragmentLayout all = FragmentLayout.of(state.nodes().values(), _ -> false);
         return state.pools().values().stream()
-                .map(Pool::coding)
-                .allMatch(coding ->
-                        !coding.isActive()
-                                || (coding.left().isEmpty() && coding.layout().equals(all)));
+                .filter(pool -> pool.coding().isActive())
+                .allMatch(pool -> {
+                    List<NodeRecord> nodes = pool.layout().forFragments(state.nodes().values());
+                    return pool.coding().left().isEmpty()
+                            && pool.coding().layout().equals(FragmentLayout.of(nodes, _ -> false));
+                });
     }
 
     /** After a deep scrub: no named fragment is corrupt. */

@@ -4,6 +4,7 @@ import static io.ashlar.simulation.world.SimWorld.MILLI;
 import static io.ashlar.simulation.world.SimWorld.SECOND;
 
 import io.ashlar.chunkstore.Blocks;
+import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.GroupContents;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
@@ -24,6 +25,7 @@ import io.ashlar.replication.PgRules;
 import io.ashlar.replication.group.replica.LearnState;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.check.Violation;
+import io.ashlar.simulation.faults.FaultKind;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimProcess;
 import java.nio.ByteBuffer;
@@ -179,10 +181,22 @@ final class RollbackRun {
 
     private boolean isCommittedOn(SimDisk disk, int block) {
         disk.sync();
-        GroupContents contents = disk.open(offlineProcess(disk.node())).load(groupOf(block));
-        return LearnState.decode(contents.state()) == null
-                && contents.log().stream()
-                        .noneMatch(entry ->
+        ChunkDevice device = disk.open(offlineProcess(disk.node()));
+        // The node may not have divided its replica since a split.
+        for (PgId pg = groupOf(block); ; pg = pg.parent()) {
+            if (isInDoubt(device.load(pg), block)) {
+                return false;
+            }
+            if (pg.index() < cluster.options().cluster().groups()) {
+                return true;
+            }
+        }
+    }
+
+    private boolean isInDoubt(GroupContents contents, int block) {
+        return LearnState.decode(contents.state()) != null
+                || contents.log().stream()
+                        .anyMatch(entry ->
                                 entry.range().overlaps(rangeOf(block))
                                         && entry.sequence() > contents.committed());
     }
@@ -257,6 +271,11 @@ final class RollbackRun {
         return missing;
     }
 
+    /** Bit rot may take a write's last copy. That gives a medium error, and never old data. */
+    private boolean hasRot() {
+        return cluster.options().faults().kinds().contains(FaultKind.FLIP_BITS);
+    }
+
     private void read(NodeId node, int block, Set<Integer> open, Set<Integer> missing) {
         submit(
                 node,
@@ -273,6 +292,9 @@ final class RollbackRun {
                             && open.remove(block)
                             && !isData(done.data(), block)) {
                         missing.add(block);
+                    }
+                    if (reply instanceof PgReply.Unrecovered && hasRot()) {
+                        open.remove(block);
                     }
                 });
     }

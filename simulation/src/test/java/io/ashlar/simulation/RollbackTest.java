@@ -133,10 +133,7 @@ final class RollbackTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void anyMachineGoesBackUnderRandomFaults(long seed) {
-        Scenario layout =
-                List.of(Scenario.TWO_SERVERS, Scenario.TWO_SITES, Scenario.ANYTHING)
-                        .get((int) (seed % 3));
-        RollbackRun run = new RollbackRun(seed, checkable(layout.options(seed)), PgRules.ALL);
+        RollbackRun run = new RollbackRun(seed, inLayout(seed), PgRules.ALL);
         try {
             goBack(run, new SimRandom(seed));
             run.healAndCheck();
@@ -146,11 +143,19 @@ final class RollbackTest {
         }
     }
 
-    /** The checks do not follow splits, and would take a corrupt block for a lost write. */
-    private static Options checkable(Options options) {
+    /** Each layout in turn, with splits in half of the runs. */
+    private static Options inLayout(long seed) {
+        Options options =
+                switch ((int) (seed % 4)) {
+                    case 0 -> Scenario.TWO_SERVERS.options(seed);
+                    case 1 -> Scenario.TWO_SITES.options(seed);
+                    case 2 -> Options.random(seed).on(Options.Cluster.classes(4, 2, 2));
+                    default -> Options.random(seed);
+                };
         Set<FaultKind> kinds = EnumSet.copyOf(options.faults().kinds());
-        kinds.removeAll(
-                Set.of(FaultKind.SPLIT, FaultKind.SPLIT_BESIDE_BLIND_NODE, FaultKind.FLIP_BITS));
+        if (seed / 4 % 2 == 1) {
+            kinds.addAll(Set.of(FaultKind.SPLIT, FaultKind.SPLIT_BESIDE_BLIND_NODE));
+        }
         return options.with(options.faults().with(kinds));
     }
 

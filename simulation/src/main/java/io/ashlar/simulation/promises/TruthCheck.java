@@ -9,6 +9,7 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.coding.Stripe;
@@ -19,6 +20,7 @@ import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -29,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 public final class TruthCheck {
     private static final long SAMPLE_NANOS_MAX = SimWorld.SECOND;
     private static final long NAMING_NANOS = 30 * SimWorld.SECOND;
+    private static final List<HealthCode> LAYOUT_WARNINGS =
+            List.of(
+                    HealthCode.LAYOUT_UNSAFE,
+                    HealthCode.LAST_REPLICA,
+                    HealthCode.SITE_REDUNDANCY_LOST,
+                    HealthCode.GROUPS_UNAVAILABLE);
 
     /**
      * Nodes whose loss the cluster has said it survives.
@@ -104,7 +112,26 @@ public final class TruthCheck {
                 promises.add(new Promise(nodes, null, health));
             }
         }
+        sideOfLayout(running, health).ifPresent(promises::add);
         return promises;
+    }
+
+    /** Without a warning, a cluster with a witness survives the loss of either site or server. */
+    private Optional<Promise> sideOfLayout(List<NodeRecord> running, HealthProbe health) {
+        ControlState state = cluster.newest();
+        boolean hasSites = !Topology.spannedSites(state).isEmpty();
+        if (!(hasSites || Topology.isTwoServers(state))
+                || LAYOUT_WARNINGS.stream().anyMatch(health::has)) {
+            return Optional.empty();
+        }
+        NodeRecord lost = random.pick(state.servers());
+        Set<NodeId> side =
+                running.stream()
+                        .filter(node ->
+                                hasSites ? node.site().equals(lost.site()) : node.equals(lost))
+                        .map(NodeRecord::id)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        return Optional.of(new Promise(side, state.pools().firstEntry().getValue(), health));
     }
 
     private <T extends Comparable<T>> Set<T> some(List<T> all, int count) {
@@ -209,6 +236,7 @@ public final class TruthCheck {
      * Reads everything while all nodes are up. A read may fail only with a loss that health names.
      */
     public List<Contents.Failure> checkFailuresNamed(Contents contents) {
+        List<Long> terms = terms();
         List<Contents.Failure> failures = contents.read(_ -> true);
         for (Contents.Failure failure : failures) {
             if (!failure.isLost()) {
@@ -221,22 +249,38 @@ public final class TruthCheck {
             }
         }
         List<Contents.Failure> unnamed = new ArrayList<>(failures);
-        cluster.await(
-                () -> {
-                    var health = new HealthProbe(cluster);
-                    unnamed.removeIf(failure ->
-                            health.names(
-                                    HealthCode.BLOCKS_LOST,
-                                    contents.record(failure.reader().volume()).name(),
-                                    failure.block()));
-                    return unnamed.isEmpty();
-                },
-                NAMING_NANOS);
+        awaitNaming(unnamed);
+        if (!unnamed.isEmpty() && !terms.equals(terms())) {
+            // A primary was replaced before its report was committed. The next read must do.
+            unnamed.retainAll(contents.read(_ -> true));
+            awaitNaming(unnamed);
+        }
         if (!unnamed.isEmpty() && contents.read(_ -> true).contains(unnamed.getFirst())) {
             throw new Violation(
                     "truth",
                     unnamed.getFirst() + " is not named by health: " + new HealthProbe(cluster));
         }
         return failures;
+    }
+
+    private List<Long> terms() {
+        return cluster.newest().placementGroups().values().stream()
+                .map(PgConfig::primaryEpoch)
+                .toList();
+    }
+
+    /** Removes the failures that health names. */
+    private void awaitNaming(List<Contents.Failure> unnamed) {
+        cluster.await(
+                () -> {
+                    var health = new HealthProbe(cluster);
+                    unnamed.removeIf(failure ->
+                            health.names(
+                                    HealthCode.BLOCKS_LOST,
+                                    cluster.newest().volume(failure.reader().volume()).name(),
+                                    failure.block()));
+                    return unnamed.isEmpty();
+                },
+                NAMING_NANOS);
     }
 }

@@ -1,7 +1,6 @@
 /**
- * Checks that what the cluster tells its operator is true ({@link
- * io.ashlar.simulation.promises.TruthCheck}), and that its background work ends ({@link
- * io.ashlar.simulation.promises.EndCheck}), also after more damage than it survives.
+ * Verifies health reports ({@link io.ashlar.simulation.promises.TruthCheck}) and the termination of
+ * background work ({@link io.ashlar.simulation.promises.EndCheck}), also after data loss.
  */
 @NullMarked
 package io.ashlar.simulation.promises;

@@ -77,6 +77,18 @@ final class DamagedStripesTest {
     }
 
     @Test
+    void aLostBlockThatWasOverwrittenFailsNoLargeRead() {
+        var coded = new CodedCluster(4, "2+1", 1);
+        coded.corrupt(0, 3);
+        coded.corrupt(2, 3);
+        assertThat(coded.lostBlocks()).containsExactly(3);
+
+        coded.contents.write(coded.volume, 3, 1);
+
+        assertThat(coded.lostBlocks()).isEmpty();
+    }
+
+    @Test
     void lostBlocksComeBackWithTheirDisks() {
         var coded = new CodedCluster(6, "2+1", 1);
         List<NodeId> away =
