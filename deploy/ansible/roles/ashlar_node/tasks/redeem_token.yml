@@ -1,8 +1,17 @@
 ---
 # Runs "command" with a one-time join token from ashlar_node_source, which must be running.
 # The tasks that handle the token log nothing, so their errors are reported separately.
+- name: Find out whether the issuer's release has tokens for witnesses
+  ansible.builtin.command: ashlar node token --help
+  delegate_to: "{{ ashlar_node_source }}"
+  register: ashlar_node_token_help
+  changed_when: false
+  when: ashlar_witness | bool
+
 - name: Get a join token
-  ansible.builtin.command: ashlar node token --local --expires 10min
+  ansible.builtin.command: >-
+    ashlar node token --local --expires 10min
+    {{ '--witness' if '--witness' in ashlar_node_token_help.stdout | default('') else '' }}
   delegate_to: "{{ ashlar_node_source }}"
   register: ashlar_node_token
   changed_when: true

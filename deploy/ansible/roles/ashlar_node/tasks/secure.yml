@@ -30,7 +30,7 @@
 - name: Choose the node that issues the credentials
   ansible.builtin.set_fact:
     ashlar_node_has_ca: "{{ secured | length > 0 }}"
-    ashlar_node_source: "{{ (secured + ansible_play_hosts) | first }}"
+    ashlar_node_source: "{{ (secured + ansible_play_hosts) | select('in', ashlar_node_servers) | first }}"
     ashlar_node_needs_restart: "{{ ashlar_node_security | length == 0 or ashlar_node_open.status == 200 }}"
   vars:
     secured: >-

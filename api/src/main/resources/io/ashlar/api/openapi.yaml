@@ -18,7 +18,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.5.0
+  version: 1.6.0
   x-ashlar-release: 0.5.0
   license:
     name: Apache License 2.0
@@ -2636,6 +2636,22 @@ paths:
       responses:
         '200': {description: The credentials, content: {application/json: {schema: {$ref: '#/components/schemas/Joined'}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/witness-certificates:
+    post:
+      operationId: renewWitnessCertificate
+      tags: [access]
+      summary: Renew the certificate of a witness; witnesses ask servers for this.
+      description: >-
+        Needs neither a leader nor a valid certificate, since the result is of use only with the
+        witness's private key. It has the witness's registered address, and the further names of
+        the last certificate.
+      x-ashlar-role: anyone
+      security: []
+      x-ashlar-verbs: []
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RenewWitnessCertificate'}}}}
+      responses:
+        '200': {description: The certificate, content: {application/json: {schema: {$ref: '#/components/schemas/WitnessCertificate'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/mirror-peers:
     get:
       operationId: listMirrorPeers
@@ -3496,6 +3512,7 @@ components:
       additionalProperties: false
       properties:
         lifetimeSeconds: {type: [integer, 'null'], format: int64, description: 'Up to 7 days; an hour if absent'}
+        witness: {type: [boolean, 'null'], description: True for a token with which only a witness can join}
     Backup:
       type: object
       required: [cluster, index, saved, current, contents]
@@ -3580,6 +3597,7 @@ components:
         publicKey: {type: [string, 'null'], description: 'Required. An EC key, in PEM'}
         replace: {type: [boolean, 'null'], description: 'Accept an id that is in use, and revoke its former key'}
         witness: {type: [boolean, 'null'], description: 'True for a witness, which gets no cluster keys'}
+        names: {type: [array, 'null'], items: {type: string}, description: 'Up to 64 further DNS names and IP addresses for the certificate'}
     Joined:
       type: object
       x-ashlar-secret: true
@@ -3587,8 +3605,21 @@ components:
       properties:
         certificate: {type: string, description: In PEM}
         caCertificate: {type: string, description: In PEM}
-        caKey: {type: string, description: 'In PEM; a node signs its own renewals'}
+        caKey: {type: string, description: 'In PEM; a server signs its own renewals. Empty for a witness, except in format version 3'}
         clusterKeys: {type: [string, 'null'], description: The text of the key file}
+    RenewWitnessCertificate:
+      type: object
+      additionalProperties: false
+      properties:
+        node: {type: [integer, 'null'], description: Required}
+        publicKey: {type: [string, 'null'], description: 'Required. The key with which it joined, in PEM'}
+        certificate: {type: [string, 'null'], description: 'Its last certificate, in PEM; it may have expired'}
+        lifetimeSeconds: {type: [integer, 'null'], format: int64, description: "Required. Cut to 90 days, or to the server's own lifetime if that is longer"}
+    WitnessCertificate:
+      type: object
+      required: [certificate]
+      properties:
+        certificate: {type: string, description: In PEM}
     StreamKey:
       type: object
       x-ashlar-secret: true

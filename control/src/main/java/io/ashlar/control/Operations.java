@@ -10,6 +10,7 @@ import io.ashlar.control.access.LockOperations;
 import io.ashlar.control.access.PeerAuthenticator;
 import io.ashlar.control.access.SsoOperations;
 import io.ashlar.control.access.TokenOperations;
+import io.ashlar.control.access.WitnessCertificates;
 import io.ashlar.control.backups.BackupOperations;
 import io.ashlar.control.backups.PolicyOperations;
 import io.ashlar.control.backups.Repositories;
@@ -98,6 +99,7 @@ public final class Operations {
     public final TokenOperations tokens;
     public final JoinTokenOperations joinTokens;
     public final JoinOperations joins;
+    public final WitnessCertificates witnessCertificates;
     public final SsoOperations sso;
     public final LockOperations locks;
     public final ProjectOperations projects;
@@ -175,6 +177,7 @@ public final class Operations {
         tokens = new TokenOperations(control, security);
         joinTokens = new JoinTokenOperations(control, self, peers, security, issued);
         joins = new JoinOperations(control, local, security, issued);
+        witnessCertificates = new WitnessCertificates(control, security);
         sso = new SsoOperations(control, self, security);
         locks = new LockOperations(control, self, security.isPresent());
         projects = new ProjectOperations(control);

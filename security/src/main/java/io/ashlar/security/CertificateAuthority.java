@@ -8,10 +8,12 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.UUID;
@@ -34,7 +36,7 @@ import org.bouncycastle.util.IPAddress;
 /** A cluster's CA: a self-signed ECDSA P-256 certificate that signs the nodes' certificates. */
 public record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     /** Certificates are valid from before they are issued, for peers whose clocks are behind. */
-    private static final Duration CLOCK_SKEW_MAX = Duration.ofDays(1);
+    static final Duration CLOCK_SKEW_MAX = Duration.ofDays(1);
 
     /** Longer than any cluster, so that clients never need a new CA because of a date. */
     private static final Duration LIFETIME = Duration.ofDays(100 * 365);
@@ -102,6 +104,24 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
             return sign(builder, key);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException(e);
+        }
+    }
+
+    /** Whether a certificate can have this DNS name or IP address. */
+    public static boolean isName(String text) {
+        return (IPAddress.isValidIPv6(text) && text.matches("[0-9A-Fa-f:.]+"))
+                || text.matches("[A-Za-z0-9][A-Za-z0-9.-]{0,252}");
+    }
+
+    /** The names that {@link #issue} has put into a certificate, in their order. */
+    public static List<String> namesOf(X509Certificate issued) {
+        try {
+            Collection<List<?>> names = issued.getSubjectAlternativeNames();
+            return names == null
+                    ? List.of()
+                    : names.stream().map(name -> String.valueOf(name.get(1))).toList();
+        } catch (CertificateParsingException _) {
+            return List.of();
         }
     }
 

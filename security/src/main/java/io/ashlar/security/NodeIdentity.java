@@ -1,6 +1,7 @@
 package io.ashlar.security;
 
 import io.ashlar.common.NodeId;
+import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
@@ -37,6 +38,16 @@ public record NodeIdentity(UUID cluster, NodeId node, String key) {
                         UUID.fromString(subject.group(2)),
                         new NodeId(Integer.parseInt(subject.group(1))),
                         fingerprint(x509.getPublicKey())));
+    }
+
+    /** Whether the CA has issued the certificate for this identity, even if it has expired. */
+    public boolean isCertifiedBy(X509Certificate certificate, X509Certificate ca) {
+        try {
+            certificate.verify(ca.getPublicKey());
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
+        return of(certificate).equals(Optional.of(this));
     }
 
     /** The other end of a session whose handshake is complete. */

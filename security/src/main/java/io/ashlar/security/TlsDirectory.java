@@ -2,17 +2,23 @@ package io.ashlar.security;
 
 import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's long-lived credentials: {@code ca.crt}, {@code ca.key} and {@code node.key}. A running
- * node only reads them. Readers throw {@link CredentialException}.
+ * A node's long-lived credentials: {@code ca.crt}, {@code ca.key} and {@code node.key}. A witness
+ * has no {@code ca.key}. A running node only reads them, except that a witness erases that file.
+ * Readers throw {@link CredentialException}.
  */
 public record TlsDirectory(Path path) {
     /** In the node's metadata directory, where the node can replace it. */
@@ -28,7 +34,7 @@ public record TlsDirectory(Path path) {
         return path.resolve("ca.crt");
     }
 
-    private Path caKeyFile() {
+    public Path caKeyFile() {
         return path.resolve("ca.key");
     }
 
@@ -47,6 +53,35 @@ public record TlsDirectory(Path path) {
     public CertificateAuthority readAuthority() {
         return new CertificateAuthority(
                 readCa(), CredentialFile.readPrivate(caKeyFile(), Pem::privateKey, REMEDY));
+    }
+
+    /** Whether {@code ca.key} has any contents, usable or not. */
+    public boolean hasCaKey() {
+        return caKeyFile().toFile().length() > 0;
+    }
+
+    /**
+     * Overwrites and deletes {@code ca.key}, if it exists. In a directory that this process cannot
+     * change, as under the systemd unit, an empty file remains.
+     */
+    public void eraseCaKey() throws IOException {
+        if (hasCaKey()) {
+            try (FileChannel file =
+                    FileChannel.open(
+                            caKeyFile(), StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+                ByteBuffer zeros = ByteBuffer.allocate(Math.toIntExact(file.size()));
+                while (zeros.hasRemaining()) {
+                    file.write(zeros);
+                }
+                file.force(true);
+                file.truncate(0).force(true);
+            }
+        }
+        try {
+            Files.deleteIfExists(caKeyFile());
+        } catch (FileSystemException _) {
+            // It is empty.
+        }
     }
 
     public KeyPair readNodeKeys() {
@@ -68,6 +103,14 @@ public record TlsDirectory(Path path) {
         write(nodeKeyFile(), Pem.of(nodeKeys), DurableFile.PRIVATE);
         write(caKeyFile(), Pem.of(authority.key()), DurableFile.PRIVATE);
         write(caFile(), Pem.of(authority.certificate()), DurableFile.PUBLIC);
+    }
+
+    /** The same for a witness. Erases a CA key that the directory has. */
+    public void writeWithoutCaKey(X509Certificate ca, KeyPair nodeKeys) throws IOException {
+        Files.createDirectories(path);
+        write(nodeKeyFile(), Pem.of(nodeKeys), DurableFile.PRIVATE);
+        write(caFile(), Pem.of(ca), DurableFile.PUBLIC);
+        eraseCaKey();
     }
 
     public static void writeCertificate(Path metadataDirectory, X509Certificate certificate)

@@ -122,6 +122,11 @@ public final class NodeFile {
                 : Optional.empty();
     }
 
+    /** The further names that its certificate should have. */
+    public List<String> certificateNames() {
+        return root.at("/security/names").valueStream().map(name -> name.asString("")).toList();
+    }
+
     /** With the node's admin token; empty if the node is open. */
     public Optional<Credentials> localCredentials() {
         return tlsDirectory()

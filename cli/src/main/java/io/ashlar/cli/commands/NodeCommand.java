@@ -43,8 +43,16 @@ public final class NodeCommand {
                             names = "--expires",
                             paramLabel = "TIME",
                             description = "Its lifetime, up to 7d; default: 1h.")
-                    @Nullable String expires) {
-        var wanted = new Schemas.CreateJoinToken(TokenCommand.seconds(connection, expires));
+                    @Nullable String expires,
+            @Option(
+                            names = "--witness",
+                            description =
+                                    "Only a witness can use it, so it gives neither the cluster keys nor, from format version 4 on, the CA's key.")
+                    boolean isForWitness) {
+        var wanted =
+                new Schemas.CreateJoinToken(
+                        TokenCommand.seconds(connection, expires),
+                        isForWitness ? Boolean.TRUE : null);
         JsonNode json = connection.client().change("POST", TokenCommand.JOIN_PATH, wanted);
         connection.print(json, () -> json.path("secret").asString() + "\n");
     }

@@ -5,9 +5,11 @@ import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Login;
 import io.ashlar.cli.setup.Enrollment;
 import io.ashlar.cli.setup.TlsFiles;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.files.DurableFile;
 import io.ashlar.common.files.SavedText;
 import io.ashlar.security.CertificateAuthority;
+import io.ashlar.security.NodeCredentials;
 import io.ashlar.security.Pem;
 import io.ashlar.security.Secrets;
 import io.ashlar.security.TlsDirectory;
@@ -15,7 +17,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -49,7 +53,13 @@ record DevSecurity(Path directory, DevSettings settings) {
         String token = Secrets.newApiToken();
         for (int node = 1; node <= nodes; node++) {
             var keys = CertificateAuthority.newKeyPair();
-            write(node, new TlsFiles(authority, keys, Optional.empty()), token);
+            boolean isWitness = DevLayout.read(directory).isWitness(node);
+            write(
+                    node,
+                    isWitness
+                            ? ofWitness(authority, node, keys)
+                            : TlsFiles.ofServer(authority, keys),
+                    token);
         }
         if (!Files.exists(sectionFile())) {
             Files.writeString(sectionFile(), SECTION);
@@ -58,19 +68,32 @@ record DevSecurity(Path directory, DevSettings settings) {
         new Login(urls, Pem.of(authority.certificate()), token).write(loginFile());
     }
 
+    private TlsFiles ofWitness(CertificateAuthority authority, int node, KeyPair keys) {
+        var subject =
+                new CertificateAuthority.Subject(
+                        settings.cluster(),
+                        new NodeId(node),
+                        keys.getPublic(),
+                        List.of(settings.addressOf(node)));
+        var certificate = authority.issue(subject, Instant.now(), NodeCredentials.LIFETIME_DEFAULT);
+        return new TlsFiles(
+                authority.certificate(), Optional.empty(), keys, Optional.of(certificate));
+    }
+
     /** Lets a node that was added later join the running cluster, unless it has. */
     void join(int node) throws IOException {
         if (!isSecure() || Files.exists(tlsDirectory(node).caFile())) {
             return;
         }
-        var wanted = new Schemas.CreateJoinToken(null);
+        var wanted = new Schemas.CreateJoinToken(null, null);
         String token =
                 client(settings.apiUrls())
                         .post("/v1/join-tokens", wanted, Schemas.NewJoinToken.class)
                         .secret();
         var keys = CertificateAuthority.newKeyPair();
         var joined =
-                new Enrollment(token).redeem(node, settings.addressOf(node), keys, true, false);
+                new Enrollment(token)
+                        .redeem(node, settings.addressOf(node), keys, true, false, List.of());
         write(node, joined.files(), Login.read(loginFile()).token());
     }
 

@@ -1,9 +1,12 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.NodeFile;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.security.CertificateAuthority;
+import io.ashlar.security.NodeCredentials;
 import java.security.KeyPair;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,16 +47,24 @@ public final class EnrollCommand implements Runnable {
         ExistingNode node = new ExistingNode(config.file);
         NodeFile file = node.configuration();
         Enrollment enrollment = new Enrollment(token);
-        String cluster = enrollment.outline().cluster().toString();
+        Schemas.JoinOutline outline = enrollment.outline();
+        String cluster = outline.cluster().toString();
         if (!cluster.equalsIgnoreCase(file.cluster())) {
             throw CliException.failed(
                     "the token is for cluster %s, and this node belongs to %s; get one from its own cluster"
                             .formatted(cluster, file.cluster()));
         }
         KeyPair keys = isNewKey ? CertificateAuthority.newKeyPair() : node.keys();
+        // A node with the CA's key adds its names itself, and an older server would refuse them.
+        Integer format = outline.formatVersion();
+        boolean needsNames =
+                file.isWitness()
+                        && (format == null
+                                || format >= NodeCredentials.WITNESS_WITHOUT_CA_KEY_FORMAT);
+        List<String> names = needsNames ? file.certificateNames() : List.of();
         node.write(
                 enrollment
-                        .redeem(file.node(), file.apiHost(), keys, true, file.isWitness())
+                        .redeem(file.node(), file.apiHost(), keys, true, file.isWitness(), names)
                         .files());
         spec.commandLine()
                 .getOut()

@@ -4,11 +4,11 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Credentials;
 import io.ashlar.cli.common.SecretFile;
-import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.ClusterTrust;
 import io.ashlar.security.JoinToken;
 import io.ashlar.security.Pem;
 import java.security.KeyPair;
+import java.util.List;
 import java.util.Optional;
 
 /** A node's exchange of a join token for its credentials, with the node that issued the token. */
@@ -41,22 +41,32 @@ public final class Enrollment {
      *
      * @param address the IP address of the node's API
      * @param mayReplace whether the id may be in use; the key that it had is then revoked
+     * @param names further ones for the certificate
      */
     public Result redeem(
-            int node, String address, KeyPair keys, boolean mayReplace, boolean isWitness) {
+            int node,
+            String address,
+            KeyPair keys,
+            boolean mayReplace,
+            boolean isWitness,
+            List<String> names) {
         var wanted =
                 new Schemas.Join(
                         node,
                         address,
                         Pem.of(keys.getPublic()),
                         mayReplace,
-                        isWitness ? Boolean.TRUE : null);
+                        isWitness ? Boolean.TRUE : null,
+                        names.isEmpty() ? null : names);
         Schemas.Joined joined = issuer.post(PATH, wanted, Schemas.Joined.class);
-        var authority =
-                new CertificateAuthority(
-                        Pem.certificate(joined.caCertificate()), Pem.privateKey(joined.caKey()));
         return new Result(
-                new TlsFiles(authority, keys, Optional.of(Pem.certificate(joined.certificate()))),
+                new TlsFiles(
+                        Pem.certificate(joined.caCertificate()),
+                        Optional.of(joined.caKey())
+                                .filter(text -> !text.isEmpty())
+                                .map(Pem::privateKey),
+                        keys,
+                        Optional.of(Pem.certificate(joined.certificate()))),
                 Optional.ofNullable(joined.clusterKeys()));
     }
 }

@@ -93,7 +93,8 @@ public final class JoinCommand implements Runnable {
                                     options.address.getHostAddress(),
                                     CertificateAuthority.newKeyPair(),
                                     mayReplace,
-                                    options.isWitness);
+                                    options.isWitness,
+                                    List.of());
                     if (result.clusterKeys().isPresent()) {
                         writeKeys(
                                 file, result.clusterKeys().get().getBytes(StandardCharsets.UTF_8));

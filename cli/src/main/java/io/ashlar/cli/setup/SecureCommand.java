@@ -1,6 +1,7 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.cli.common.CliException;
+import io.ashlar.security.ClusterTrust;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -12,7 +13,7 @@ import picocli.CommandLine.Spec;
         name = "secure",
         description = {
             "Create a CA for an existing cluster, and configure this node to use it.",
-            "Run it on one node only, and restart that node. For each other node, run 'ashlar node"
+            "Run it on one server only, and restart that node. For each other node, run 'ashlar node"
                     + " token' there and 'ashlar node enroll' on the other node. Then restart all"
                     + " the others at once. Hosts wait during that restart."
         })
@@ -31,6 +32,10 @@ public final class SecureCommand implements Runnable {
     @Override
     public void run() {
         ExistingNode node = new ExistingNode(config.file);
+        if (node.configuration().isWitness()) {
+            throw CliException.failed(
+                    "a witness must not have the CA's key; run this on a server, and then 'ashlar node enroll' here");
+        }
         if (node.isSecure() && node.hasCa() && !isNewCa) {
             throw CliException.failed(
                     "this node has a CA already; to replace it on all nodes, add --new-ca");
@@ -41,12 +46,12 @@ public final class SecureCommand implements Runnable {
         spec.commandLine()
                 .getOut()
                 .printf(
-                        "created the %s%n"
+                        "created the CA %s%n"
                                 + "Restart this node. Then, for each other node:%n"
                                 + "  here:   ashlar node token%n"
                                 + "  there:  ashlar node enroll --token TOKEN%n"
                                 + "Last, restart all the other nodes at once.%n",
-                        files.authority())
+                        ClusterTrust.fingerprint(files.ca()))
                 .flush();
     }
 }

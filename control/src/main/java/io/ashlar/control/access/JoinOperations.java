@@ -22,6 +22,7 @@ import io.ashlar.security.Secrets;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class JoinOperations {
     private static final Logger AUDIT = LoggerFactory.getLogger("io.ashlar.audit");
+    private static final int NAMES_MAX = 64;
 
     private final ControlAccess control;
     private final LocalNode local;
@@ -54,7 +56,8 @@ public final class JoinOperations {
 
     public Schemas.JoinOutline outline(Caller caller) {
         ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);
-        tokens.check(joinTokenOf(caller));
+        String hash = joinTokenOf(caller);
+        tokens.check(hash);
         ControlState state = state();
         Set<NodeId> voters = local.voters();
         return new Schemas.JoinOutline(
@@ -76,7 +79,9 @@ public final class JoinOperations {
                         .max()
                         .orElse(0),
                 state.isFounded() ? state.versions().active() : null,
-                Optional.ofNullable(clusterKeys(secure)).map(Secrets::hash).orElse(null));
+                Optional.ofNullable(tokens.isForWitness(hash) ? null : clusterKeys(secure))
+                        .map(Secrets::hash)
+                        .orElse(null));
     }
 
     /** Throws unless the cluster is secure and the caller has a join token. */
@@ -92,15 +97,24 @@ public final class JoinOperations {
         String hash = joinTokenOf(caller);
 
         CertificateAuthority.Subject subject = subject(secure, wanted);
+        ControlState state = state();
         boolean isWitness =
-                Boolean.TRUE.equals(wanted.witness()) || control.newest().isWitness(subject.node());
+                Boolean.TRUE.equals(wanted.witness()) || state.isWitness(subject.node());
+        boolean isServer =
+                state.nodes().containsKey(subject.node()) && !state.isWitness(subject.node());
+        if (tokens.isForWitness(hash) && (isServer || !isWitness)) {
+            throw ControlException.forbidden(
+                    "the join token is only for a witness",
+                    "for a server, create one without --witness");
+        }
+        boolean getsCaKey = !isWitness || witnessesNeedCaKey(secure, state);
         String clusterKeys = isWitness ? null : clusterKeys(secure);
         String id = tokens.check(hash).id();
         return tokens.use(
                 hash,
                 () -> {
                     admit(secure, subject, Boolean.TRUE.equals(wanted.replace()), caller, id);
-                    CertificateAuthority ca = secure.credentials().authority();
+                    CertificateAuthority ca = secure.authority();
                     var issued =
                             ca.issue(
                                     subject, control.env().now(), NodeCredentials.LIFETIME_DEFAULT);
@@ -113,9 +127,16 @@ public final class JoinOperations {
                     return new Schemas.Joined(
                             Pem.of(issued),
                             Pem.of(ca.certificate()),
-                            Pem.of(ca.key()),
+                            getsCaKey ? Pem.of(ca.key()) : "",
                             clusterKeys);
                 });
+    }
+
+    /** Until the upgrade is finalized, any node may run a release in which it does. */
+    private static boolean witnessesNeedCaKey(ApiSecurity secure, ControlState state) {
+        return state.isFounded()
+                && Math.max(state.versions().active(), secure.storedFormat().getAsInt())
+                        < NodeCredentials.WITNESS_WITHOUT_CA_KEY_FORMAT;
     }
 
     private static String joinTokenOf(Caller caller) {
@@ -130,13 +151,24 @@ public final class JoinOperations {
         Integer node = wanted.node();
         String address = wanted.address();
         String publicKey = wanted.publicKey();
+        List<String> names = Objects.requireNonNullElse(wanted.names(), List.of());
+        if (names.size() > NAMES_MAX
+                || !names.stream()
+                        .allMatch(name -> name != null && CertificateAuthority.isName(name))) {
+            throw ControlException.invalid(
+                    "'names' takes up to " + NAMES_MAX + " DNS names and IP addresses",
+                    "correct security.names in the node's configuration");
+        }
         try {
             if (node != null && address != null && publicKey != null) {
                 return new CertificateAuthority.Subject(
                         secure.cluster(),
                         new NodeId(node),
                         Pem.publicKey(publicKey),
-                        List.of(InetAddress.ofLiteral(address).getHostAddress()));
+                        Stream.concat(
+                                        Stream.of(InetAddress.ofLiteral(address).getHostAddress()),
+                                        names.stream())
+                                .toList());
             }
         } catch (IllegalArgumentException | CredentialException _) {
             // Reported below.

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Issues, lists and revokes join tokens. Each node keeps its own, so these ask the other nodes. */
 public final class JoinTokenOperations {
@@ -46,20 +45,39 @@ public final class JoinTokenOperations {
         this.tokens = tokens;
     }
 
-    public Schemas.NewJoinToken create(@Nullable Long seconds, Caller caller) {
+    public Schemas.NewJoinToken create(Schemas.CreateJoinToken wanted, Caller caller) {
         ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);
-        if (control.newest().isWitness(self)) {
+        if (secure.credentials().authority().isEmpty() || control.newest().isWitness(self)) {
             throw ControlException.ofWitness();
         }
+        checkCreator(secure, caller);
+        Long seconds = wanted.lifetimeSeconds();
         Duration lifetime =
                 seconds == null
                         ? LIFETIME_DEFAULT
                         : TokenOperations.lifetime(seconds, LIFETIME_MAX);
         String api = secure.address().toString();
         String text = JoinToken.create(api, secure.caFingerprint()).text();
-        IssuedJoinToken issued = tokens.add(Secrets.hash(text), caller, lifetime);
+        IssuedJoinToken issued =
+                tokens.add(
+                        Secrets.hash(text),
+                        caller,
+                        lifetime,
+                        Boolean.TRUE.equals(wanted.witness()));
 
         return new Schemas.NewJoinToken(text, issued.expires(), issued.id());
+    }
+
+    /** A join token gives the CA's key, which a witness must not get with its own credentials. */
+    private void checkCreator(ApiSecurity secure, Caller caller) {
+        boolean isApiToken = !caller.tokenHash().isEmpty();
+        if (isApiToken ? secure.isJoinLocalOnly() : !caller.token().equals(Caller.rootOf(self))) {
+            throw ControlException.forbidden(
+                    isApiToken
+                            ? "this node has 'localJoinTokensOnly', so no API token can create join tokens"
+                            : "a node's certificate cannot create join tokens",
+                    "run 'ashlar node token --local' as root on a server");
+        }
     }
 
     public JoinTokenList listLocal() {

@@ -34,9 +34,14 @@ public final class JoinTokens {
         REVOKED
     }
 
-    private record Issued(IssuedJoinToken view, Caller creator, Instant expires, State state) {
+    private record Issued(
+            IssuedJoinToken view,
+            Caller creator,
+            Instant expires,
+            boolean isForWitness,
+            State state) {
         Issued in(State next) {
-            return new Issued(view, creator, expires, next);
+            return new Issued(view, creator, expires, isForWitness, next);
         }
     }
 
@@ -52,7 +57,7 @@ public final class JoinTokens {
     }
 
     /** The token expires no later than its creator. */
-    IssuedJoinToken add(String hash, Caller creator, Duration lifetime) {
+    IssuedJoinToken add(String hash, Caller creator, Duration lifetime, boolean isForWitness) {
         Instant now = clock.instant();
         Instant wanted = now.plus(lifetime);
         Instant expires =
@@ -68,7 +73,7 @@ public final class JoinTokens {
                         Timestamps.of(now.toEpochMilli()),
                         Timestamps.of(expires.toEpochMilli()));
         synchronized (this) {
-            byHash.put(hash, new Issued(view, creator, expires, State.UNUSED));
+            byHash.put(hash, new Issued(view, creator, expires, isForWitness, State.UNUSED));
             if (byHash.size() > TOKENS_MAX) {
                 byHash.pollFirstEntry();
             }
@@ -107,6 +112,11 @@ public final class JoinTokens {
         Issued issued = unused(hash);
         confirmed(issued.creator);
         return issued.view;
+    }
+
+    /** Whether only a witness can join with this unused token. */
+    boolean isForWitness(String hash) {
+        return unused(hash).isForWitness;
     }
 
     /** Runs {@code join} at most once per token. If it fails, the token can be used again. */

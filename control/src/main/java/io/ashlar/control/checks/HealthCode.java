@@ -78,6 +78,7 @@ public enum HealthCode {
     CERTIFICATE_EXPIRING(WARNING, "Nodes and clients refuse an expired certificate."),
     CA_NOT_YET_VALID(
             WARNING, "Browsers, curl, Prometheus and Ansible refuse the nodes' certificates."),
+    WITNESS_HAS_CA_KEY(WARNING, "Whoever reads the witness's disk can impersonate any node."),
     CHANGE_DELAYED(WARNING, "After that time the data is less protected."),
     LOCK_RELEASE_REQUESTED(
             WARNING, "The locks end when root on a majority of the servers has asked."),

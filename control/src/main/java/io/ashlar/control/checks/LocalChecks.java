@@ -41,7 +41,20 @@ public record LocalChecks(NodeId node) {
                         subject(),
                         "the certificate of node %s is valid until %s, and was not renewed"
                                 .formatted(node.value(), end),
-                        "the node's log says why; a restart issues a new one"));
+                        "the node's log says why; a server issues a new one at a restart, and a witness must reach a server's API"));
+    }
+
+    /**
+     * @param problem why this witness could not erase the file; empty if it need not
+     */
+    public List<Condition> caKey(Path file, String problem) {
+        return raiseIf(
+                !problem.isEmpty(),
+                HealthCode.WITNESS_HAS_CA_KEY.about(
+                        subject(),
+                        "node %s is a witness, and cannot erase the CA's key: %s"
+                                .formatted(node.value(), problem),
+                        "run 'shred -u %s' as root on it".formatted(file)));
     }
 
     /** Nodes do not check the dates of their trust anchor, but most other TLS clients do. */

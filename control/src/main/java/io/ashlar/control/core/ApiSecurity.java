@@ -2,6 +2,7 @@ package io.ashlar.control.core;
 
 import io.ashlar.common.HostPort;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.ClusterTrust;
 import io.ashlar.security.NodeCredentials;
 import io.ashlar.security.PeerTls;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.IntSupplier;
 
 /**
  * The credentials of a secure node's API.
@@ -16,6 +18,9 @@ import java.util.UUID;
  * @param localTokenHash hash of the admin token in the node's metadata directory
  * @param firstVoters those of the node's configuration, for a joining node
  * @param address of this node's API
+ * @param isJoinLocalOnly whether only the local token can create join tokens
+ * @param storedFormat the highest format version that this node has seen active. Its view of the
+ *     control state can be older while it has no leader
  */
 public record ApiSecurity(
         NodeCredentials credentials,
@@ -24,9 +29,16 @@ public record ApiSecurity(
         UUID cluster,
         List<Voter> firstVoters,
         Optional<Path> keyFile,
-        HostPort address) {
+        HostPort address,
+        boolean isJoinLocalOnly,
+        IntSupplier storedFormat) {
     public String caFingerprint() {
-        return ClusterTrust.fingerprint(credentials.authority().certificate());
+        return ClusterTrust.fingerprint(credentials.ca());
+    }
+
+    /** Throws a {@link ControlException} on a witness. */
+    public CertificateAuthority authority() {
+        return credentials.authority().orElseThrow(ControlException::ofWitness);
     }
 
     /** The error for operations that an open cluster lacks. */

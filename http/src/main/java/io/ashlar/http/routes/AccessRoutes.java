@@ -38,8 +38,9 @@ final class AccessRoutes {
                 "POST",
                 "/v1/join-tokens",
                 (r, p) -> {
-                    Long seconds = r.body(Schemas.CreateJoinToken.class).lifetimeSeconds();
-                    var token = ops.joinTokens.create(seconds, r.caller());
+                    var token =
+                            ops.joinTokens.create(
+                                    r.body(Schemas.CreateJoinToken.class), r.caller());
                     audit.record(
                             r,
                             Map.of("id", String.valueOf(token.id()), "expires", token.expires()));
@@ -58,6 +59,13 @@ final class AccessRoutes {
                     return ApiResponse.secret(
                             200, ops.joins.join(r.body(Schemas.Join.class), r.caller()));
                 });
+        routes.addData(
+                "POST",
+                "/v1/witness-certificates",
+                (r, p) ->
+                        ApiResponse.ok(
+                                ops.witnessCertificates.renew(
+                                        r.body(Schemas.RenewWitnessCertificate.class))));
 
         routes.get("/v1/sso", (r, p) -> ops.sso.offer());
         routes.get("/v1/sso/settings", (r, p) -> ops.sso.show());

@@ -365,6 +365,11 @@ class HealthCodesTest extends ApiFixture {
             case CERTIFICATE_EXPIRING ->
                     local("node/1", () -> certificate(20), () -> certificate(44));
             case CA_NOT_YET_VALID -> local("node/1", () -> authority(30), () -> authority(0));
+            case WITNESS_HAS_CA_KEY ->
+                    local(
+                            "node/1",
+                            () -> LOCAL.caKey(Path.of("ca.key"), "read-only"),
+                            () -> LOCAL.caKey(Path.of("ca.key"), ""));
             case NODE_WARMING_UP ->
                     local(
                             "node/1",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.common.BootTimeClock;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ApiSecurity;
@@ -16,6 +17,7 @@ import io.ashlar.metadata.engine.Voter;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.ClusterTrust;
 import io.ashlar.security.NodeCredentials;
+import io.ashlar.security.NodeKeyManager;
 import io.ashlar.security.Pem;
 import io.ashlar.security.Secrets;
 import io.ashlar.security.TlsDirectory;
@@ -44,13 +46,19 @@ import tools.jackson.databind.JsonNode;
 
 /** The API of a secure node, served over HTTPS on loopback. */
 public abstract class SecureApiFixture {
-    static final UUID CLUSTER = new UUID(3, 4);
-    static final CertificateAuthority CA = CertificateAuthority.create(CLUSTER, Instant.now());
-    static final ClusterTrust TRUST = ClusterTrust.of(CA.certificate());
+    protected static final UUID CLUSTER = new UUID(3, 4);
+    protected static final CertificateAuthority CA =
+            CertificateAuthority.create(CLUSTER, Instant.now());
+    protected static final ClusterTrust TRUST = ClusterTrust.of(CA.certificate());
     protected static final String ROOT = Secrets.newApiToken();
 
     protected final ApiFixture fixture = new ApiFixture();
-    HttpClient client = HttpClient.newBuilder().sslContext(TRUST.context()).build();
+    HttpClient client;
+
+    /** Applies from the next {@link #start}. */
+    protected boolean isJoinLocalOnly;
+
+    protected volatile int storedFormat = FormatVersion.BASELINE;
 
     @TempDir Path files;
     ApiServer server;
@@ -75,6 +83,7 @@ public abstract class SecureApiFixture {
 
     @BeforeEach
     protected void start() throws IOException {
+        client = HttpClient.newBuilder().sslContext(TRUST.context()).build();
         int port;
         try (ServerSocket free = new ServerSocket(0)) {
             port = free.getLocalPort();
@@ -103,7 +112,9 @@ public abstract class SecureApiFixture {
                         CLUSTER,
                         List.of(new Voter(new NodeId(1), "127.0.0.1:4")),
                         Optional.of(files.resolve("cluster.keys")),
-                        new HostPort("127.0.0.1", port));
+                        new HostPort("127.0.0.1", port),
+                        isJoinLocalOnly,
+                        () -> storedFormat);
         server =
                 ApiServer.start(
                         fixture.api(Optional.of(security)),
@@ -119,7 +130,7 @@ public abstract class SecureApiFixture {
         server.close();
     }
 
-    HttpResponse<String> send(
+    protected HttpResponse<String> send(
             String token, String method, String path, Object body, String... headers)
             throws IOException, InterruptedException {
         var request =
@@ -158,18 +169,29 @@ public abstract class SecureApiFixture {
         return json(send(creator, "POST", "/v1/tokens", body)).path("secret").asString();
     }
 
-    String joinToken(Long seconds) throws Exception {
+    protected String joinToken(Long seconds) throws Exception {
         return joinTokenBy(ROOT, seconds);
     }
 
     protected String joinTokenBy(String creator, Long seconds) throws Exception {
-        var body = new Schemas.CreateJoinToken(seconds);
+        var body = new Schemas.CreateJoinToken(seconds, null);
         return json(send(creator, "POST", "/v1/join-tokens", body)).path("secret").asString();
     }
 
     protected HttpResponse<String> join(String token, int node, KeyPair keys) throws Exception {
-        var body = new Schemas.Join(node, "127.0.0.1", Pem.of(keys.getPublic()), null, null);
+        var body = new Schemas.Join(node, "127.0.0.1", Pem.of(keys.getPublic()), null, null, null);
         return send(token, "POST", "/v1/join", body);
+    }
+
+    /** Later requests present a node certificate that is valid for an hour. */
+    protected void present(CertificateAuthority ca, int node, KeyPair keys, Instant issued) {
+        var subject =
+                new CertificateAuthority.Subject(
+                        CLUSTER, new NodeId(node), keys.getPublic(), List.of("127.0.0.1"));
+        var certificate = ca.issue(subject, issued, Duration.ofHours(1));
+        client.shutdownNow();
+        var manager = new NodeKeyManager(keys.getPrivate(), () -> certificate, ca.certificate());
+        client = HttpClient.newBuilder().sslContext(TRUST.context(manager)).build();
     }
 
     /** Each entry as "TOKEN ACTION". */

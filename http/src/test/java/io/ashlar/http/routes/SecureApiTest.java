@@ -11,14 +11,12 @@ import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.security.CertificateAuthority;
-import io.ashlar.security.NodeKeyManager;
 import io.ashlar.security.PeerInvitation;
 import io.ashlar.security.Pem;
 import io.ashlar.security.Secrets;
 import io.ashlar.testsupport.Fixtures;
 import java.io.IOException;
 import java.net.Socket;
-import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.security.KeyPair;
 import java.time.Duration;
@@ -88,7 +86,7 @@ class SecureApiTest extends SecureApiFixture {
         String path = operation.path().replaceAll("\\{[^}]*}", "77");
         long before = fixture.metadata.state().index();
         if (operation.role().equals("anyone")) {
-            assertThat(path).startsWith("/v1/sso");
+            assertThat(path).matches("/v1/sso.*|/v1/witness-certificates");
             assertThat(send("", operation.method(), path, null).statusCode()).isIn(200, 400, 404);
             assertThat(fixture.metadata.state().index()).isEqualTo(before);
             return;
@@ -363,16 +361,6 @@ class SecureApiTest extends SecureApiFixture {
         Awaitility.await()
                 .untilAsserted(() ->
                         assertRefused(send(brief, "GET", "/v1/join", null), 401, "has expired"));
-    }
-
-    private void present(CertificateAuthority ca, int node, KeyPair keys, Instant issued) {
-        var subject =
-                new CertificateAuthority.Subject(
-                        CLUSTER, new NodeId(node), keys.getPublic(), List.of("127.0.0.1"));
-        var certificate = ca.issue(subject, issued, Duration.ofHours(1));
-        client.shutdownNow();
-        var manager = new NodeKeyManager(keys.getPrivate(), () -> certificate, ca.certificate());
-        client = HttpClient.newBuilder().sslContext(TRUST.context(manager)).build();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.ashlar.node.configuration;
 
+import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.NodeCredentials;
-import io.netty.util.NetUtil;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,9 +24,14 @@ public sealed interface Security {
      * @param directory of the CA and the node's key
      * @param encryptsData false: the data lane is only authenticated, if the peer allows that too
      * @param names further DNS names and IP addresses for the certificate
+     * @param isJoinLocalOnly whether only root on this node can create its join tokens
      */
     record Tls(
-            Path directory, Duration certificateLifetime, boolean encryptsData, List<String> names)
+            Path directory,
+            Duration certificateLifetime,
+            boolean encryptsData,
+            List<String> names,
+            boolean isJoinLocalOnly)
             implements Security {
         private static final String KEY = "security";
         private static final String FORM = "'none', or a mapping such as {directory: tls}";
@@ -51,7 +56,8 @@ public sealed interface Security {
                                     Tls::lifetime,
                                     NodeCredentials.LIFETIME_DEFAULT),
                             section.bool("encryptData", true),
-                            names(section));
+                            names(section),
+                            section.bool("localJoinTokensOnly", false));
             section.end();
             return tls;
         }
@@ -75,17 +81,12 @@ public sealed interface Security {
             }
             List<JsonNode> names = section.list("names", "a list such as [ashlar.example.org]");
             for (JsonNode name : names) {
-                if (!name.isString() || !isName(name.asString())) {
+                if (!name.isString() || !CertificateAuthority.isName(name.asString())) {
                     throw section.wrong(
                             "names", name + " is not a DNS name or an IP address; correct it");
                 }
             }
             return names.stream().map(JsonNode::asString).toList();
-        }
-
-        private static boolean isName(String text) {
-            return (NetUtil.isValidIpV6Address(text) && text.matches("[0-9A-Fa-f:.]+"))
-                    || text.matches("[A-Za-z0-9][A-Za-z0-9.-]{0,252}");
         }
     }
 }

@@ -211,7 +211,7 @@ public final class NodeAssembly implements AutoCloseable {
 
         KeyRing keys = KeyRing.open(configuration.keyFile());
         run(keys.task());
-        Optional<NodeSecurity> security = NodeSecurity.open(configuration);
+        Optional<NodeSecurity> security = NodeSecurity.open(configuration, clock);
         ControlPlaneStart controlPlane =
                 ControlPlaneStart.prepare(
                         clock,
@@ -447,7 +447,7 @@ public final class NodeAssembly implements AutoCloseable {
                         disks,
                         health),
                 metadata,
-                security.map(part -> part.api(metadata)),
+                security.map(part -> part.api(metadata, () -> directory.format().number())),
                 descriptors.apiConnections());
         opened(
                 "graceful shutdown",

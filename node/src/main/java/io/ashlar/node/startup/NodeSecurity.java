@@ -1,6 +1,7 @@
 package io.ashlar.node.startup;
 
 import io.ashlar.api.Schemas.Condition;
+import io.ashlar.common.Clock;
 import io.ashlar.common.Reason;
 import io.ashlar.common.WallClock;
 import io.ashlar.common.files.DurableFile;
@@ -31,6 +32,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,33 +46,39 @@ public final class NodeSecurity {
 
     private final NodeConfiguration configuration;
     private final Security.Tls settings;
+    private final Optional<WitnessRenewal> witness;
     private final NodeCredentials credentials;
     private final String localTokenHash;
 
     private volatile boolean isRecordingKey;
 
-    private NodeSecurity(NodeConfiguration configuration, Security.Tls settings) {
+    private NodeSecurity(NodeConfiguration configuration, Security.Tls settings, Clock clock) {
         this.configuration = configuration;
         this.settings = settings;
         String api = configuration.addresses().api().host();
+        var wanted =
+                new NodeCredentials.Settings(
+                        new TlsDirectory(settings.directory()),
+                        configuration.metadataDirectory(),
+                        configuration.cluster(),
+                        configuration.node(),
+                        Stream.concat(Stream.of(api), settings.names().stream()).toList(),
+                        settings.certificateLifetime());
+        this.witness =
+                configuration.layout().isWitness()
+                        ? Optional.of(new WitnessRenewal(configuration, wanted, clock))
+                        : Optional.empty();
         this.credentials =
-                new NodeCredentials(
-                        new NodeCredentials.Settings(
-                                new TlsDirectory(settings.directory()),
-                                configuration.metadataDirectory(),
-                                configuration.cluster(),
-                                configuration.node(),
-                                Stream.concat(Stream.of(api), settings.names().stream()).toList(),
-                                settings.certificateLifetime()),
-                        InstantSource.system());
+                witness.map(WitnessRenewal::credentials)
+                        .orElseGet(() -> new NodeCredentials(wanted, InstantSource.system()));
         this.localTokenHash = Secrets.hash(localToken(configuration.metadataDirectory()));
     }
 
     /** Empty if the node is open. */
-    static Optional<NodeSecurity> open(NodeConfiguration configuration) {
+    static Optional<NodeSecurity> open(NodeConfiguration configuration, Clock clock) {
         try {
             return configuration.security() instanceof Security.Tls settings
-                    ? Optional.of(new NodeSecurity(configuration, settings))
+                    ? Optional.of(new NodeSecurity(configuration, settings, clock))
                     : Optional.empty();
         } catch (CredentialException e) {
             throw OperatorException.start(e.getMessage(), e);
@@ -96,10 +104,11 @@ public final class NodeSecurity {
     List<Condition> conditions() {
         LocalChecks checks = new LocalChecks(configuration.node());
         Instant now = Instant.ofEpochMilli(WallClock.system().millis());
-        Instant authorityStart = credentials.authority().certificate().getNotBefore().toInstant();
+        Instant authorityStart = credentials.ca().getNotBefore().toInstant();
         return Stream.of(
-                        checks.certificate(certificateEnd(), settings.certificateLifetime(), now),
-                        checks.authority(authorityStart, now))
+                        checks.certificate(certificateEnd(), credentials.lifetime(), now),
+                        checks.authority(authorityStart, now),
+                        witness.map(WitnessRenewal::conditions).orElse(List.of()))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -130,7 +139,7 @@ public final class NodeSecurity {
         return new TransportTls(tls(metadata), settings.encryptsData());
     }
 
-    ApiSecurity api(MetadataClient metadata) {
+    ApiSecurity api(MetadataClient metadata, IntSupplier storedFormat) {
         return new ApiSecurity(
                 credentials,
                 tls(metadata),
@@ -138,7 +147,9 @@ public final class NodeSecurity {
                 configuration.cluster(),
                 configuration.raftVoters(),
                 configuration.keyFile(),
-                configuration.addresses().api());
+                configuration.addresses().api(),
+                settings.isJoinLocalOnly(),
+                storedFormat);
     }
 
     private PeerTls tls(MetadataClient metadata) {
@@ -150,8 +161,10 @@ public final class NodeSecurity {
                         "certificate renewal",
                         Duration.ofSeconds(1),
                         () -> {
-                            credentials.renewIfDue();
                             recordKey(metadata);
+                            witness.ifPresentOrElse(
+                                    renewal -> renewal.step(metadata.state()),
+                                    credentials::renewIfDue);
                         })
                 .onPlatformThread();
     }

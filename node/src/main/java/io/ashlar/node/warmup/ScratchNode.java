@@ -112,7 +112,8 @@ final class ScratchNode implements AutoCloseable {
                                 home.resolve("tls"),
                                 NodeCredentials.LIFETIME_DEFAULT,
                                 tls.encryptsData(),
-                                List.of())
+                                List.of(),
+                                tls.isJoinLocalOnly())
                         : real.security(),
                 Optional.empty(),
                 Math.min(real.eventLoops(), LOOPS_MAX),

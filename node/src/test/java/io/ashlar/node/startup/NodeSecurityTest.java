@@ -46,7 +46,8 @@ class NodeSecurityTest {
                 security: {directory: tls}
                 """;
         Path file = Files.writeString(node.resolve("node.yaml"), text.formatted(Fixtures.CLUSTER));
-        NodeSecurity security = NodeSecurity.open(ConfigurationFile.read(file)).orElseThrow();
+        NodeSecurity security =
+                NodeSecurity.open(ConfigurationFile.read(file), System::nanoTime).orElseThrow();
         return security.conditions();
     }
 }

@@ -124,6 +124,7 @@ final class TwoServersIT {
         assertThat(ssh(3, "tr '\\0' ' ' < /proc/$(systemctl show -P MainPID ashlar)/cmdline"))
                 .contains("-Xmx256m");
         assertThat(ssh(3, "ls /etc/ashlar")).doesNotContain("cluster.keys");
+        assertThat(ssh(3, "ls /etc/ashlar/tls")).contains("node.key").doesNotContain("ca.key");
         assertThat(ssh(1, "ashlar node show 1")).contains("index in " + INDEX);
         assertThat(ssh(1, "ashlar pool list"))
                 .contains(
