@@ -3192,6 +3192,7 @@ components:
         formats: {anyOf: [{$ref: '#/components/schemas/Formats'}, {type: 'null'}]}
         copying: {anyOf: [{$ref: '#/components/schemas/Copying'}, {type: 'null'}]}
         subsystemNqn: {type: [string, 'null'], description: Name of the NVMe subsystem; absent if no node has an NVMe portal}
+        highestNodeId: {type: [integer, 'null'], description: Includes removed nodes; a new node takes a higher id}
     Copying:
       type: object
       description: The remaining work of rebuilds, drains and rebalances. Sizes are estimates.
@@ -3585,7 +3586,7 @@ components:
         founded: {type: boolean, description: Whether all first voters have registered}
         configuredVoters: {type: array, items: {$ref: '#/components/schemas/RaftMember'}, description: From this node's configuration}
         nodes: {type: array, items: {$ref: '#/components/schemas/RaftMember'}, description: The registered nodes}
-        highestId: {type: integer, description: Of the nodes that have registered or joined}
+        highestId: {type: integer, description: 'Of the nodes that have registered or joined, or were removed'}
         formatVersion: {type: [integer, 'null'], description: The active format version of a founded cluster}
         clusterKeysSha256: {type: [string, 'null'], description: "Of the key file that a join returns, so that a node can compare its own beforehand"}
     Join:

@@ -190,7 +190,8 @@ public final class JoinCommand implements Runnable {
                 status.filter(cluster -> !cluster.pools().isEmpty()).isPresent(),
                 voters,
                 nodes,
-                nodes.stream().mapToInt(RaftMember::node).max().orElse(0),
+                status.map(Schemas.Status::highestNodeId) // older software does not report it
+                        .orElse(nodes.stream().mapToInt(RaftMember::node).max().orElse(0)),
                 status.filter(cluster -> !cluster.pools().isEmpty())
                         .map(Schemas.Status::formats)
                         .map(Schemas.Formats::version)

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,11 +72,7 @@ public final class JoinOperations {
                                         each.addresses().raft(),
                                         voters.contains(each.id())))
                         .toList(),
-                Stream.of(state.nodes().keySet(), state.access().nodeKeys().keySet())
-                        .flatMap(Set::stream)
-                        .mapToInt(NodeId::value)
-                        .max()
-                        .orElse(0),
+                state.highestNodeId(),
                 state.isFounded() ? state.versions().active() : null,
                 Optional.ofNullable(tokens.isForWitness(hash) ? null : clusterKeys(secure))
                         .map(Secrets::hash)

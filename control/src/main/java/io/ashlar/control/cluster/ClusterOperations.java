@@ -231,7 +231,8 @@ public final class ClusterOperations {
                 CopyingViews.of(state, answers.values()),
                 state.nodes().values().stream().anyMatch(NodeRecord::hasNvme)
                         ? local.subsystemNqn()
-                        : null);
+                        : null,
+                state.highestNodeId());
     }
 
     public List<Schemas.Node> nodes() {

@@ -49,7 +49,8 @@ public final class ProjectStatus {
                 null,
                 status.formats(),
                 null,
-                status.subsystemNqn());
+                status.subsystemNqn(),
+                null);
     }
 
     /** Without devices and links. */

@@ -215,6 +215,7 @@ class ClusterApiTest extends ApiFixture {
         down.add(4);
         assertThat(send("DELETE", "/v1/nodes/4", "").status()).isEqualTo(204);
         failure(send("DELETE", "/v1/nodes/4", ""), 404);
+        assertThat(get("/v1/status", Schemas.Status.class).highestNodeId()).isEqualTo(4);
     }
 
     /** Protects the control plane: a voter is not forgotten while nobody can take its vote. */

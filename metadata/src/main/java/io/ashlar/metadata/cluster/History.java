@@ -13,9 +13,11 @@ import java.util.TreeSet;
  * @param segments of its {@link Timeline}
  * @param diverged nodes that have applied other commands, and keep their data; each until it
  *     registers again
+ * @param highestRemovedId of the nodes that were removed under format version 4 or later, or 0
  */
-public record History(List<Timeline.Segment> segments, SortedSet<NodeId> diverged) {
-    public static final History NONE = new History(List.of(), Collections.emptySortedSet());
+public record History(
+        List<Timeline.Segment> segments, SortedSet<NodeId> diverged, int highestRemovedId) {
+    public static final History NONE = new History(List.of(), Collections.emptySortedSet(), 0);
 
     private static final long ID_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
@@ -40,12 +42,17 @@ public record History(List<Timeline.Segment> segments, SortedSet<NodeId> diverge
         next.add(new Timeline.Segment(term, index, before * ID_MULTIPLIER + hash));
         return new History(
                 next.subList(Math.max(0, next.size() - Timeline.SEGMENTS_MAX), next.size()),
-                diverged);
+                diverged,
+                highestRemovedId);
     }
 
     public History withDiverged(NodeId node, boolean isDiverged) {
         TreeSet<NodeId> nodes = new TreeSet<>(diverged);
         boolean changes = isDiverged ? nodes.add(node) : nodes.remove(node);
-        return changes ? new History(segments, nodes) : this;
+        return changes ? new History(segments, nodes, highestRemovedId) : this;
+    }
+
+    public History withRemoved(NodeId node) {
+        return new History(segments, diverged, Math.max(highestRemovedId, node.value()));
     }
 }

@@ -300,6 +300,21 @@ public record ControlState(
         return next.done();
     }
 
+    /**
+     * Of the nodes that have registered, have joined or were removed; 0 without any. A new node
+     * takes a higher id, because its peers and the Raft log may still have a removed one's address.
+     */
+    public int highestNodeId() {
+        int highest = history.highestRemovedId();
+        for (NodeId node : nodes.keySet()) {
+            highest = Math.max(highest, node.value());
+        }
+        for (NodeId node : access.nodeKeys().keySet()) {
+            highest = Math.max(highest, node.value());
+        }
+        return highest;
+    }
+
     public ControlState withoutNode(NodeId node) {
         TreeMap<NodeId, NodeRecord> left = new TreeMap<>(nodes);
         left.remove(node);

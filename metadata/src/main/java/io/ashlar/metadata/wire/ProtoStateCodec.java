@@ -115,6 +115,7 @@ public final class ProtoStateCodec {
                     .setId(segment.id());
         }
         history.diverged().forEach(node -> message.addDivergedNodes(node.value()));
+        message.setHighestRemovedNode(history.highestRemovedId());
     }
 
     private static History history(Proto.State message) {
@@ -125,7 +126,8 @@ public final class ProtoStateCodec {
                         .map(each ->
                                 new Timeline.Segment(each.getTerm(), each.getStart(), each.getId()))
                         .toList(),
-                diverged);
+                diverged,
+                message.getHighestRemovedNode());
     }
 
     private static Pool changed(ControlState state, Proto.PoolChanges changes) {

@@ -96,6 +96,21 @@ class ControlStateMachineTest {
     }
 
     @Test
+    void theHighestIdIncludesRemovedNodesFromFormatVersion4On() {
+        // A new node with a removed one's id and another address cannot join the Raft group.
+        for (int version : List.of(3, 4)) {
+            Fixture upgraded = Fixture.atVersion(version);
+            for (int id : List.of(4, 9, 7)) {
+                upgraded.applied(new ClusterCommand.RegisterNode(node(id, id, "host" + id, 1)));
+            }
+            upgraded.applied(new ClusterCommand.RemoveNode(new NodeId(9)));
+            upgraded.applied(new ClusterCommand.RemoveNode(new NodeId(7)));
+
+            assertThat(upgraded.state().highestNodeId()).isEqualTo(version == 4 ? 9 : 4);
+        }
+    }
+
+    @Test
     void aNodeThatWasRemovedIsRefusedByNameUnlessItBeginsAnew() {
         // Protects volumes from an owner that nobody tells anything: it is out of the log, too.
         cluster.applied(new ClusterCommand.RegisterNode(node(4, 40, "host4", 1)));

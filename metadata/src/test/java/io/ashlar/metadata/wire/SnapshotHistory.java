@@ -561,7 +561,10 @@ final class SnapshotHistory {
                                 .with(RestartPoints.NONE.since(2).with(5, 70, true)));
         state =
                 state.withHistory(
-                        History.NONE.beginning(3, 20, -7).withDiverged(new NodeId(2), true));
+                        History.NONE
+                                .beginning(3, 20, -7)
+                                .withDiverged(new NodeId(2), true)
+                                .withRemoved(new NodeId(9)));
         return new Snapshot(state, snapshot.sessions());
     }
 

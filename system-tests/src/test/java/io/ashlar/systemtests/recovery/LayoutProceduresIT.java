@@ -28,10 +28,12 @@ final class LayoutProceduresIT {
     private static final String SERVER_REPLACED = "A server is replaced";
     private static final String WITNESS_REINSTALLED = "The witness was reinstalled";
     private static final String THIRD_SERVER = "A third server is added";
+    private static final String THIRD_SERVER_USED = "The third server takes replicas and the vote";
     private static final String WITNESS_REMOVED = "The witness is removed";
     private static final String SITE_LOST = "A site is lost for good";
     private static final String NODES_REMOVED = "The lost nodes are removed";
     private static final String SITE_BUILT = "The site is built again";
+    private static final String SITE_USED = "The pools span both sites again";
     private static final String CLASS_FULL = "A class is full";
     private static final String CLASS_LOST = "A node has lost its last disk of a class";
     private static final String INDEX_LOST = "An index SSD is lost";
@@ -66,10 +68,12 @@ final class LayoutProceduresIT {
                         SERVER_REPLACED,
                         WITNESS_REINSTALLED,
                         THIRD_SERVER,
+                        THIRD_SERVER_USED,
                         WITNESS_REMOVED,
                         SITE_LOST,
                         NODES_REMOVED,
                         SITE_BUILT,
+                        SITE_USED,
                         CLASS_FULL,
                         CLASS_LOST,
                         INDEX_LOST);
@@ -98,6 +102,8 @@ final class LayoutProceduresIT {
         site.awaitHealthy();
 
         site.follow(THIRD_SERVER);
+        awaitNodes(1, 2, 3, 4);
+        site.follow(THIRD_SERVER_USED);
         awaitEmpty(3);
         site.follow(WITNESS_REMOVED);
         site.awaitHealthy();
@@ -121,6 +127,7 @@ final class LayoutProceduresIT {
                     .orThrow();
         }
         site.start(4, 5);
+        awaitNodes(1, 2, 3, 4, 5);
         run(
                 "node set 1 --site east",
                 "node set 2 --site west",
@@ -140,6 +147,8 @@ final class LayoutProceduresIT {
         site.write("db", db);
 
         site.follow(SITE_BUILT);
+        awaitNodes(1, 3, 4, 6, 7);
+        site.follow(SITE_USED);
         awaitReplicas(4);
         site.awaitHealthy(5);
         site.kill(1, 4);
@@ -253,6 +262,19 @@ final class LayoutProceduresIT {
         for (String command : commands) {
             site.run(1, "ashlar " + command).orThrow();
         }
+    }
+
+    private void awaitNodes(Integer... ids) throws Exception {
+        Waiting.until(
+                "the cluster has the nodes " + List.of(ids),
+                Machines.TIMEOUT,
+                () ->
+                        site.get("/v1/nodes")
+                                .valueStream()
+                                .map(node -> node.path("id").asInt())
+                                .toList()
+                                .equals(List.of(ids)),
+                () -> site.run(1, "ashlar node list").output());
     }
 
     private void awaitEmpty(int node) throws Exception {
