@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Placement;
+import io.ashlar.metadata.cluster.RestartPoints;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.simulation.check.Violation;
@@ -13,6 +17,7 @@ import io.ashlar.simulation.world.SimRandom;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,6 +109,61 @@ final class RollbackTest {
         }
         run.writeFor(10 * SECOND);
         return run;
+    }
+
+    @Test
+    void aServerThatIsAwayKeepsItsDataHoweverOftenTheOtherRestarts() {
+        RollbackRun run = twoServers(PgRules.ALL);
+        run.writeFor(SECOND);
+        run.cluster.world().runFor(SECOND);
+        RollbackRun.Image image = run.image(FIRST);
+        run.write();
+        run.cluster.world().runFor(4 * SECOND);
+        run.cluster.cutPower(SECOND_SERVER);
+        for (int i = 0; i < RestartPoints.POINTS_MAX; i++) {
+            restartAndWrite(run, FIRST);
+        }
+        run.restore(image);
+        for (int i = 0; i < 3; i++) {
+            restartAndWrite(run, FIRST);
+        }
+
+        assertThat(run.healAndCheck()).containsExactly(SECOND_SERVER);
+    }
+
+    @Test
+    void aKeptReplicaOutlastsRestartsOfAGroupThatNoLongerNeedsIt() {
+        RollbackRun run = restoredServer(PgRules.ALL, false);
+        for (PgConfig group : run.cluster.newest().placementGroups().values()) {
+            var alone = new Placement(FIRST, new TreeSet<>(Set.of(FIRST)));
+            run.cluster.submit(
+                    new ClusterCommand.RetargetGroup(group.id(), group.placement(), alone));
+        }
+        for (int i = 0; i < 4; i++) {
+            restartAndWrite(run, FIRST);
+        }
+
+        assertThat(run.healAndCheck()).containsExactly(SECOND_SERVER);
+    }
+
+    @Test
+    void aKeptReplicaOutlastsASplit() {
+        RollbackRun run = restoredServer(PgRules.ALL, false);
+        int groups = run.cluster.newest().placementGroups().size();
+        run.cluster.restart(SECOND_SERVER);
+        run.writeFor(2 * SECOND);
+        run.cluster.split();
+        run.writeFor(5 * SECOND);
+
+        assertThat(run.cluster.newest().placementGroups()).hasSizeGreaterThan(groups);
+        assertThat(run.healAndCheck()).containsExactly(SECOND_SERVER);
+    }
+
+    private static void restartAndWrite(RollbackRun run, NodeId node) {
+        run.cluster.cutPower(node);
+        run.cluster.restart(node);
+        run.cluster.world().runFor(8 * SECOND);
+        run.writeFor(SECOND / 2);
     }
 
     private static void assertViolated(RollbackRun run) {

@@ -13,8 +13,11 @@ import java.util.OptionalLong;
  * @param points the oldest first
  */
 public record RestartPoints(long sinceEpoch, List<Point> points) {
-    public static final int POINTS_MAX = 4;
+    public static final int POINTS_MAX = 8;
     public static final RestartPoints NONE = new RestartPoints(0, List.of());
+
+    /** How many older points remain when a group restarts with all its targets as members. */
+    private static final int OLDER_POINTS = 4;
 
     /** The group's history has no entry beyond {@code sequence} of the epochs in this range. */
     public record Point(long fromEpoch, long toEpoch, long sequence) {
@@ -52,17 +55,18 @@ public record RestartPoints(long sinceEpoch, List<Point> points) {
     }
 
     /**
-     * Adds the point at which a term begins.
+     * Adds the point at which a term begins. It replaces the points that exclude no more than it.
      *
-     * @param wasWhole whether all targets were members. Otherwise an absent one may need the older
-     *     points, so they outlast the newest
+     * @param wasWhole whether all targets were members. Otherwise an absent one may need the oldest
+     *     points, so a newer one is dropped if there are too many
      */
     public RestartPoints with(long primaryEpoch, long sequence, boolean wasWhole) {
         List<Point> next = new ArrayList<>(points);
-        if (wasWhole && next.size() > 1) {
-            next.subList(0, next.size() - 1).clear();
+        next.removeIf(point -> point.fromEpoch >= sinceEpoch && point.sequence >= sequence);
+        if (wasWhole && next.size() > OLDER_POINTS) {
+            next.subList(0, next.size() - OLDER_POINTS).clear();
         } else if (next.size() == POINTS_MAX) {
-            next.removeLast();
+            next.remove(POINTS_MAX - 2);
         }
         next.add(new Point(sinceEpoch, primaryEpoch, sequence));
         return new RestartPoints(sinceEpoch, next);
