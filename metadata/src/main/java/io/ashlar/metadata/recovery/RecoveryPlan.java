@@ -26,6 +26,7 @@ import io.ashlar.metadata.recovery.VolumeChunks.Location;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Recovery;
+import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.nio.charset.StandardCharsets;
@@ -124,15 +125,25 @@ public final class RecoveryPlan {
         state = state.inTerm(Timeline.Segment.RECOVERY, () -> generation);
     }
 
-    /** The survey of a reinstalled node has no state, and says nothing about what came later. */
+    /**
+     * A survey confirms the state only if it has a state of the same history. That of a reinstalled
+     * node has none.
+     */
     private static List<NodeId> missingWitnesses(ControlState state, List<Survey> surveys) {
         Set<NodeId> missing = new TreeSet<>(state.nodes().keySet());
         surveys.stream()
-                .filter(survey -> survey.log().isPresent() || survey.export().isPresent())
+                .filter(survey ->
+                        Stream.concat(survey.log().stream(), survey.export().stream())
+                                .anyMatch(own -> !divergesFrom(own, state)))
                 .forEach(survey -> missing.remove(survey.node().id()));
         return missing.stream().allMatch(state::isWitness)
                 ? List.of()
                 : missing.stream().filter(state::isWitness).toList();
+    }
+
+    private static boolean divergesFrom(StateExport export, ControlState state) {
+        return export.generation() == state.recovery().generation()
+                && export.state().timeline().divergesFrom(state.timeline());
     }
 
     private long highestEpoch() {
@@ -461,6 +472,30 @@ public final class RecoveryPlan {
      */
     public List<NodeId> missingWitnesses() {
         return missingWitnesses;
+    }
+
+    /** The groups that continue with a kept replica, and lose what their members wrote since. */
+    public List<PgId> keptGroups() {
+        return choices.keySet().stream().filter(this::continuesWithKept).toList();
+    }
+
+    /** The nodes with the replicas of {@link #keptGroups}. */
+    public List<NodeId> keepingNodes() {
+        return keptGroups().stream()
+                .flatMap(group -> found.getOrDefault(group, List.of()).stream())
+                .filter(each -> each.isKeptIn(groupOf(each.replica().group())))
+                .map(Found::node)
+                .distinct()
+                .toList();
+    }
+
+    private boolean continuesWithKept(PgId group) {
+        return found.getOrDefault(group, List.of()).stream()
+                .anyMatch(each -> each.isKeptIn(groupOf(group)));
+    }
+
+    private PgConfig groupOf(PgId id) {
+        return Objects.requireNonNull(old.placementGroups().get(id));
     }
 
     /** Nodes of the saved state that were not surveyed. */

@@ -30,6 +30,11 @@ record ReplicaChoice(List<Found> members, Position position, boolean isInSync) {
 
     /** A replica and its node. */
     record Found(NodeId node, Replica replica) {
+        /** Whether it has committed entries that the group's history lacks. */
+        boolean isKeptIn(PgConfig group) {
+            return group.restarts().exceededBy(replica.epoch(), replica.committed()).isPresent();
+        }
+
         static Found empty(NodeId node, PgId group, DeviceId device) {
             return new Found(node, new Replica(group, device, 0, 0, 0, false, List.of()));
         }
@@ -42,13 +47,7 @@ record ReplicaChoice(List<Found> members, Position position, boolean isInSync) {
      */
     static ReplicaChoice of(
             PgConfig group, List<Found> found, List<NodeRecord> nodes, Recovery former) {
-        List<Found> kept =
-                found.stream()
-                        .filter(each ->
-                                group.restarts()
-                                        .exceededBy(each.replica.epoch(), each.replica.committed())
-                                        .isPresent())
-                        .toList();
+        List<Found> kept = found.stream().filter(each -> each.isKeptIn(group)).toList();
         if (!kept.isEmpty()) {
             // Two histories cannot be merged. The operator has chosen one by surveying these.
             ReplicaChoice own = of(group, kept, nodes);

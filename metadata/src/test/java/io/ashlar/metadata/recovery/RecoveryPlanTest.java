@@ -198,6 +198,9 @@ class RecoveryPlanTest {
 
         assertThat(members(with)).isEqualTo(Fixture.nodes(2));
         assertThat(with.groupsWithLoss()).containsExactly(GROUP);
+        assertThat(with.keptGroups()).containsExactly(GROUP);
+        assertThat(with.keepingNodes()).containsExactlyElementsOf(Fixture.nodes(2));
+        assertThat(without.keptGroups()).isEmpty();
         assertThat(with.state().placementGroups().get(GROUP).restarts().points()).isEmpty();
         assertThat(without.state().placementGroups().get(GROUP).restarts().points())
                 .isEqualTo(restarts.points());

@@ -6,8 +6,10 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.History;
 import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
@@ -49,12 +51,27 @@ class WitnessSurveyTest {
         assertThat(holds(survey(1, true), survey(2, true))).isEmpty();
     }
 
+    @Test
+    void aWitnessOfAnotherHistoryProvesNothing() {
+        ControlState common = cluster.state();
+        ControlState server = common.at(50).withHistory(History.NONE.beginning(2, 20, 111));
+        ControlState witness = common.at(30).withHistory(History.NONE.beginning(2, 20, 222));
+
+        assertThat(holds(survey(1, server, true), survey(3, server.at(30), true))).isEmpty();
+        assertThat(holds(survey(1, server, true), survey(3, witness, true)))
+                .containsExactly(Hold.LOST_WRITES);
+    }
+
     private Survey survey(int node, boolean hasLog) {
+        return survey(node, cluster.state(), hasLog);
+    }
+
+    private Survey survey(int node, ControlState state, boolean hasLog) {
         return new Survey(
                 Fixture.CLUSTER,
                 cluster.state().nodes().get(new NodeId(node)),
                 "",
-                Optional.of(new StateExport(cluster.state(), 1000, 1)).filter(_ -> hasLog),
+                Optional.of(new StateExport(state, 1000, 1)).filter(_ -> hasLog),
                 Optional.empty(),
                 false,
                 List.of());

@@ -68,6 +68,14 @@ final class RecoveryReport {
         if (!plan.groupsWithLoss().isEmpty()) {
             lines.add("  - data in " + groups(plan.groupsWithLoss()));
         }
+        if (!plan.keptGroups().isEmpty()) {
+            lines.add(
+                    "  - everything that was written to "
+                            + groups(plan.keptGroups())
+                            + " since a disk was restored; the replicas that were kept on "
+                            + nodes(plan.keepingNodes())
+                            + " are used instead");
+        }
         if (!plan.unknownPools().isEmpty()) {
             lines.add(
                     "  - the pools with the ids "

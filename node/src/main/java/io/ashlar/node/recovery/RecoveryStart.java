@@ -67,6 +67,14 @@ public record RecoveryStart(
                             + " a node that has them, without the surveys of the recovered nodes;"
                             + " to lose them, add --accept-data-loss");
         }
+        if (!plan.keptGroups().isEmpty() && !acceptsLoss) {
+            throw OperatorException.start(
+                    "the replicas on "
+                            + RecoveryReport.nodes(plan.keepingNodes())
+                            + " have writes that the cluster lost when a disk was restored from an earlier image;"
+                            + " to keep those and lose what was written since, add --accept-data-loss;"
+                            + " to keep the cluster's data, run this without these nodes");
+        }
         if (!plan.groupsWithLoss().isEmpty() && !acceptsLoss) {
             throw OperatorException.start(
                     "no surveyed node has an up-to-date replica of "
@@ -75,11 +83,11 @@ public record RecoveryStart(
         }
         if (!plan.missingWitnesses().isEmpty() && !acceptsLoss) {
             throw OperatorException.start(
-                    "no survey has the Raft log of the witness, "
+                    "no survey has a usable Raft log of the witness, "
                             + RecoveryReport.nodes(plan.missingWitnesses())
                             + ", which knows whether other servers continued without this one; run"
-                            + " 'ashlar recovery survey' there and add it with --survey, or risk old"
-                            + " data with --accept-data-loss");
+                            + " 'ashlar recovery survey' there and add it with --survey, or add those"
+                            + " of all servers, or risk old data with --accept-data-loss");
         }
         if (!isDryRun) {
             node.begin(plan.state());
