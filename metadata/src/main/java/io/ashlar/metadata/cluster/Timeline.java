@@ -36,7 +36,7 @@ public record Timeline(List<Segment> segments, long index) {
      */
     public boolean divergesFrom(Timeline other) {
         if (segments.isEmpty() || other.segments.isEmpty()) {
-            return false;
+            return lacksStartOf(other) || other.lacksStartOf(this);
         }
         long from = Math.max(segments.getFirst().start, other.segments.getFirst().start);
         if (from > Math.min(index, other.index)) {
@@ -54,6 +54,11 @@ public record Timeline(List<Segment> segments, long index) {
             theirs++;
         }
         return continuesBeside(own, other, theirs) || other.continuesBeside(theirs, this, own);
+    }
+
+    /** Whether this is still before format version 4 at an index where the other was not. */
+    private boolean lacksStartOf(Timeline other) {
+        return !other.segments.isEmpty() && other.segments.getFirst().start <= index;
     }
 
     private int positionOf(long at) {

@@ -39,6 +39,13 @@ class HistoryTest {
     }
 
     @Test
+    void aStateThatIsNotFinalizedWhereTheOtherWasHasLostCommands() {
+        assertThat(diverge(at(History.NONE, 9), at(COMMON, 20))).isFalse();
+        assertThat(diverge(at(History.NONE, 10), at(COMMON, 20))).isTrue();
+        assertThat(diverge(at(History.NONE, 30), at(COMMON, 20))).isTrue();
+    }
+
+    @Test
     void twoLeadersOfOneTermDivergeForGood() {
         History one = COMMON.beginning(2, 21, 222);
         History other = COMMON.beginning(2, 21, 333);

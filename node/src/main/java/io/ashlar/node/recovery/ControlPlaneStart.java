@@ -3,6 +3,7 @@ package io.ashlar.node.recovery;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.common.Clock;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Reason;
@@ -16,7 +17,6 @@ import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.StoredSplits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.exit.OperatorException;
@@ -33,6 +33,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +70,9 @@ public final class ControlPlaneStart {
     private MetadataConfig config;
     private long generation;
 
+    /** Deleted once the replicas have given up the history that these exports belong to. */
+    private List<ExportDirectory> discardedExports = List.of();
+
     /**
      * @param devices the working devices; no group uses them yet
      * @throws OperatorException if the node must not start
@@ -96,10 +100,8 @@ public final class ControlPlaneStart {
         this.config = config;
         this.devices = devices;
         this.files = new MetadataFiles(node.metadataDirectory());
-        this.known =
-                ExportDirectory.newestOf(node)
-                        .map(StateExport::state)
-                        .orElse(ControlState.initial());
+        DiskExports exports = DiskExports.read(node, deviceIds());
+        this.known = exports.newest();
         this.exportGeneration = known.recovery().generation();
         this.hasExport = known.isFounded();
         this.repair = new ControlPlaneRepair(config, known.access().revokedKeys());
@@ -109,7 +111,11 @@ public final class ControlPlaneStart {
                 .forEach(each -> peers.add(new Voter(each.id(), each.addresses().raft())));
         peers.removeIf(peer -> peer.node().equals(config.node()));
         this.guard = new GenerationGuard(files, repair, peers);
-        this.history = new HistoryCheck(config.node(), repair, known);
+        this.history = new HistoryCheck(config.node(), repair, exports);
+    }
+
+    private Set<DeviceId> deviceIds() {
+        return devices.stream().map(ChunkDevice::id).collect(Collectors.toSet());
     }
 
     /** Writes the rejoin marker if the Raft log has gone back in time. */
@@ -179,10 +185,19 @@ public final class ControlPlaneStart {
             }
         }
         files.setRaftAside();
+        discardedExports.forEach(ControlPlaneStart::deleteExports);
         files.delete(files.supersededMarker());
         LOG.info(
                 "{} rejoins with an empty Raft log, and without a vote until it has caught up",
                 config.node());
+    }
+
+    private static void deleteExports(ExportDirectory directory) {
+        try {
+            directory.deleteExports();
+        } catch (IOException e) {
+            LOG.warn("a state export of the discarded history remains: {}", e.toString());
+        }
     }
 
     /** Returns the other voters. */
@@ -209,6 +224,8 @@ public final class ControlPlaneStart {
                 refuseNewerData(state);
             }
             history.check(generation, leader, state);
+        } else if (history.hasHistory()) {
+            history.checkMayDiscard(repair.stateOf(generation, leader), deviceIds());
         }
         List<Voter> voters = repair.withdraw(generation, leader);
         if (generation > 0 || mayDiscard) {
@@ -225,6 +242,9 @@ public final class ControlPlaneStart {
                 replicas.discardNewer(state, history.divergesFrom(state));
             }
             replicas.adopt(state);
+        }
+        if (mayDiscard) {
+            discardedExports = history.exportsOfOtherHistory(state);
         }
     }
 

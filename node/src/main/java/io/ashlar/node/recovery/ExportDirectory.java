@@ -8,9 +8,11 @@ import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.node.configuration.NodeConfiguration;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -67,6 +69,15 @@ final class ExportDirectory {
             if (stored.generation != export.generation() || isLater || ++kept > KEPT) {
                 Files.delete(stored.file);
             }
+        }
+    }
+
+    void deleteExports() throws IOException {
+        for (Stored stored : newestFirst()) {
+            Files.delete(stored.file);
+        }
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
         }
     }
 

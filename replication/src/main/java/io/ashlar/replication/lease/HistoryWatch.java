@@ -30,7 +30,7 @@ public final class HistoryWatch {
         this.isReachable = isReachable;
     }
 
-    /** What this node tells its peers; empty before format version 4. */
+    /** The end of this node's timeline, to send to its peers. Empty before format version 4. */
     public Optional<LeaseMessage.Position> position() {
         Timeline own = metadata.state().timeline();
         return own.segments().isEmpty()

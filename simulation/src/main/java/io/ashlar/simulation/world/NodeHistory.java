@@ -30,7 +30,10 @@ public final class NodeHistory {
         stored = other;
     }
 
-    /** Whether the node reaches a leader of another history, which it then tells. */
+    /**
+     * Returns true if the node can reach a leader whose history diverges from its own. The
+     * divergence is then recorded in the control state.
+     */
     public boolean refusesStart() {
         if (!log.newest().timeline().divergesFrom(stored)) {
             return false;
@@ -48,7 +51,7 @@ public final class NodeHistory {
         if (state.timeline().divergesFrom(stored)) {
             return false;
         }
-        if (state.index() > stored.index()) {
+        if (!state.timeline().segments().isEmpty() && state.index() > stored.index()) {
             stored = state.timeline();
         }
         return true;
