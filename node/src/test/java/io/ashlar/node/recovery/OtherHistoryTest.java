@@ -3,13 +3,22 @@ package io.ashlar.node.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.LogEntry;
+import io.ashlar.chunkstore.StoreOp;
+import io.ashlar.chunkstore.WriteResult;
+import io.ashlar.common.BlockRange;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.ControlPlaneRepair;
 import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.MetadataServer;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.History;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.RestartPoints;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.ControlState;
@@ -29,7 +38,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,6 +161,39 @@ final class OtherHistoryTest {
             assertThat(stopped.survey().log()).isEmpty();
             assertThat(warnings).singleElement().asString().contains("earlier image");
         }
+    }
+
+    @Test
+    void aRecoverySaysThatItPrefersAKeptReplica() throws IOException {
+        ControlState state = metadata.state();
+        PgConfig group = state.placementGroups().firstEntry().getValue();
+        export(0, state.withGroup(group.with(RestartPoints.NONE.with(group.epoch() + 1, 0, true))));
+        var range = new BlockRange(state.volumes().firstEntry().getValue().chunk(0), 0, 1);
+        var entry = new LogEntry(group.epoch(), 1, LogEntry.Kind.WRITE, range);
+        Blocks data = Blocks.checksummed(Payload.of(new byte[Sizes.BLOCK_BYTES]));
+        var written = new CompletableFuture<WriteResult>();
+        node.devices
+                .getFirst()
+                .write(
+                        List.of(
+                                new StoreOp.Append(group.id(), entry, data),
+                                new StoreOp.Committed(group.id(), 1)),
+                        Runnable::run,
+                        written::complete);
+        assertThat(written)
+                .succeedsWithin(Duration.ofSeconds(60))
+                .isInstanceOf(WriteResult.Durable.class);
+        node.close();
+        node.devices.clear();
+
+        List<String> report = new ArrayList<>();
+        var recovery = new RecoveryStart(List.of(), Optional.empty(), false, true);
+        try (var stopped = new StoppedNode(node.configuration, root.resolve("native"), _ -> {})) {
+            assertThatThrownBy(() -> recovery.run(stopped, report::add))
+                    .isInstanceOf(OperatorException.class)
+                    .hasMessageContainingAll("replicas on node 1", "lose what was written since");
+        }
+        assertThat(report).singleElement().asString().contains("kept on node 1");
     }
 
     private VolumeCommand.CreateVolume createVolume(String name) {
