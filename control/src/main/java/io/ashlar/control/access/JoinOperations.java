@@ -11,6 +11,7 @@ import io.ashlar.control.core.LocalNode;
 import io.ashlar.metadata.NodeAdmission;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.AdminRequest;
+import io.ashlar.metadata.cluster.NodeTraits;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.CredentialException;
@@ -74,7 +75,7 @@ public final class JoinOperations {
                                         voters.contains(each.id())))
                         .toList(),
                 state.highestNodeId(),
-                state.isFounded() ? state.versions().active() : null,
+                format(secure, state).orElse(null),
                 Optional.ofNullable(tokens.isForWitness(hash) ? null : clusterKeys(secure))
                         .map(Secrets::hash)
                         .orElse(null));
@@ -129,10 +130,21 @@ public final class JoinOperations {
     }
 
     /** Until the upgrade is finalized, any node may run a release in which it does. */
-    private static boolean witnessesNeedCaKey(ApiSecurity secure, ControlState state) {
-        return state.isFounded()
-                && Math.max(state.versions().active(), secure.storedFormat().getAsInt())
-                        < NodeCredentials.WITNESS_WITHOUT_CA_KEY_FORMAT;
+    private boolean witnessesNeedCaKey(ApiSecurity secure, ControlState state) {
+        return format(secure, state)
+                .filter(active -> active < NodeCredentials.WITNESS_WITHOUT_CA_KEY_FORMAT)
+                .isPresent();
+    }
+
+    /**
+     * The active format version; empty in a new cluster. Without a leader, a node that has just
+     * started may not have applied its log, and then only its stored version shows the founding.
+     */
+    private Optional<Integer> format(ApiSecurity secure, ControlState state) {
+        int stored = secure.storedFormat().getAsInt();
+        return state.isFounded() || (!control.isInTouch() && stored >= NodeTraits.FORMAT_VERSION)
+                ? Optional.of(Math.max(state.versions().active(), stored))
+                : Optional.empty();
     }
 
     private static String joinTokenOf(Caller caller) {

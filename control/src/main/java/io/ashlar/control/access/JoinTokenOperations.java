@@ -14,6 +14,7 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.security.JoinToken;
 import io.ashlar.security.Secrets;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class JoinTokenOperations {
 
     private static final Duration LIFETIME_DEFAULT = Duration.ofHours(1);
     private static final Duration LIFETIME_MAX = Duration.ofDays(7);
+    private static final String ASK_ROOT = "run 'ashlar node token --local' as root on a server";
 
     private final ControlAccess control;
     private final NodeId self;
@@ -76,7 +78,24 @@ public final class JoinTokenOperations {
                     isApiToken
                             ? "this node has 'localJoinTokensOnly', so no API token can create join tokens"
                             : "a node's certificate cannot create join tokens",
-                    "run 'ashlar node token --local' as root on a server");
+                    ASK_ROOT);
+        }
+        // Root's CLI sends the local token to any node that '--api' names, a witness included.
+        if (secure.isJoinLocalOnly() && !isOwnAddress(secure, caller.address())) {
+            throw ControlException.forbidden(
+                    "this node has 'localJoinTokensOnly', and the request came from "
+                            + caller.address(),
+                    ASK_ROOT);
+        }
+    }
+
+    private static boolean isOwnAddress(ApiSecurity secure, String address) {
+        try {
+            InetAddress source = InetAddress.ofLiteral(address);
+            return source.isLoopbackAddress()
+                    || source.equals(secure.address().socketAddress().getAddress());
+        } catch (IllegalArgumentException _) {
+            return false;
         }
     }
 

@@ -60,6 +60,8 @@ public abstract class SecureApiFixture {
 
     protected volatile int storedFormat = FormatVersion.BASELINE;
 
+    protected ApiSecurity security;
+
     @TempDir Path files;
     ApiServer server;
 
@@ -103,7 +105,7 @@ public abstract class SecureApiFixture {
                                 List.of("127.0.0.1"),
                                 Duration.ofDays(1)),
                         InstantSource.system());
-        var security =
+        security =
                 new ApiSecurity(
                         credentials,
                         credentials.tls(

@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.HostPort;
 import io.ashlar.common.NodeId;
+import io.ashlar.control.core.Caller;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.routes.SecureApiFixture;
 import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.Role;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.NodeIdentity;
 import io.ashlar.security.Pem;
 import io.ashlar.testsupport.Fixtures;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -20,6 +24,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -61,6 +66,51 @@ class WitnessCredentialsTest extends SecureApiFixture {
         storedFormat = 4;
         assertThat(json(join(joinToken(null), WITNESS, witness)).toString())
                 .doesNotContain("PRIVATE KEY");
+    }
+
+    /** As while the CA is replaced: the server has restarted, and has not applied its log. */
+    @Test
+    void aServerWithoutALeaderGoesByItsStoredFormat() throws Exception {
+        Map<String, Object> witness = Map.of("witness", true, "replace", true);
+        fixture.metadata.replaceState(ControlState.initial());
+        fixture.metadata.inTouch = false;
+        assertThat(json(join(joinToken(null), WITNESS, witness)).toString())
+                .doesNotContain("PRIVATE KEY");
+
+        storedFormat = 3;
+        assertThat(json(join(joinToken(null), WITNESS, witness)).toString())
+                .contains("PRIVATE KEY");
+
+        // A new cluster passes through format version 3.
+        fixture.metadata.inTouch = true;
+        assertThat(json(join(joinToken(null), WITNESS, witness)).toString())
+                .doesNotContain("PRIVATE KEY");
+    }
+
+    /** A witness sends its names only if the outline says that it will get no key. */
+    @Test
+    void theOutlineHasTheFormatThatTheJoinGoesBy() throws Exception {
+        fixture.metadata.activate(3);
+        fixture.metadata.inTouch = false;
+        storedFormat = 4;
+
+        assertThat(
+                        json(send(joinToken(null), "GET", "/v1/join", null))
+                                .path("formatVersion")
+                                .asInt())
+                .isEqualTo(4);
+    }
+
+    /** {@code ashlar --api WITNESS} as root on a server sends the local token to the witness. */
+    @Test
+    void theLimitToRootRefusesTheLocalTokenFromAnotherMachine() throws Exception {
+        assertThat(statusOfJoinTokenFrom("198.51.100.3")).isEqualTo(201);
+        stop();
+        isJoinLocalOnly = true;
+        start();
+
+        assertThat(statusOfJoinTokenFrom("198.51.100.3")).isEqualTo(403);
+        assertThat(statusOfJoinTokenFrom("0:0:0:0:0:0:0:1")).isEqualTo(201);
     }
 
     /** A witness can create API tokens, like any member of the Raft group. */
@@ -185,6 +235,17 @@ class WitnessCredentialsTest extends SecureApiFixture {
         fixture.metadata.inTouch = false;
 
         assertRefused(renew(WITNESS, keys, expired(CA), 3600), 403, "ashlar node enroll");
+    }
+
+    /** Calls the API directly, without a connection. */
+    private int statusOfJoinTokenFrom(String address) {
+        var root =
+                new Caller(
+                        address, "", Caller.rootOf(new NodeId(1)), new Caller.ByRole(Role.ADMIN));
+        byte[] body = "{}".getBytes(StandardCharsets.UTF_8);
+        return fixture.api(Optional.of(security))
+                .handle(new ApiRequest("POST", "/v1/join-tokens", Map.of(), body, root, ""))
+                .status();
     }
 
     private void addWitness() throws Exception {
