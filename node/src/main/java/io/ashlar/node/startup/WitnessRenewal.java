@@ -101,7 +101,9 @@ final class WitnessRenewal {
     /** May block on the disk and on the servers. */
     void step(ControlState state) {
         rememberServers(state);
-        if (!isKeyErased
+        // A server whose configuration wrongly says 'witness' cannot register, and needs its key.
+        if ((!isKeyErased || directory.hasCaKey())
+                && state.isWitness(configuration.node())
                 && state.versions().active() >= NodeCredentials.WITNESS_WITHOUT_CA_KEY_FORMAT) {
             eraseCaKey();
         }
@@ -118,6 +120,7 @@ final class WitnessRenewal {
             credentials.eraseCaKey();
         } catch (IOException e) {
             keyProblem = Reason.of(e);
+            isKeyErased = false;
             return;
         }
         keyProblem = "";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.NodeCredentials;
@@ -46,6 +47,7 @@ class WitnessRenewalTest {
         directory.write(
                 CertificateAuthority.create(Fixtures.CLUSTER, Instant.now()),
                 CertificateAuthority.newKeyPair());
+        metadata.apply(Fixtures.witness(4));
         Files.writeString(home.resolve("node.yaml"), CONFIGURATION.formatted(Fixtures.CLUSTER));
     }
 
@@ -81,6 +83,29 @@ class WitnessRenewalTest {
         assertThat(witness.conditions()).isEmpty();
         assertThat(start().credentials().certificate())
                 .isEqualTo(witness.credentials().certificate());
+    }
+
+    /** Its registration is refused, and the operator corrects the configuration. */
+    @Test
+    void aServerThatIsConfiguredAsAWitnessKeepsTheKey() {
+        WitnessRenewal witness = start();
+        FakeMetadata other = Fixtures.founded();
+        witness.step(other.state());
+        other.apply(new ClusterCommand.RegisterNode(Fixtures.node(4, 104)));
+        witness.step(other.state());
+
+        assertThat(directory.caKeyFile()).content().contains("PRIVATE KEY");
+    }
+
+    @Test
+    void aKeyThatIsRestoredWhileTheWitnessRunsIsErasedAgain() throws IOException {
+        byte[] backup = Files.readAllBytes(directory.caKeyFile());
+        WitnessRenewal witness = start();
+        witness.step(metadata.state());
+        Files.write(directory.caKeyFile(), backup);
+
+        witness.step(metadata.state());
+        assertThat(directory.caKeyFile()).doesNotExist();
     }
 
     @Test
