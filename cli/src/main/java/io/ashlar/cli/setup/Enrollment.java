@@ -3,6 +3,7 @@ package io.ashlar.cli.setup;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Credentials;
+import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.SecretFile;
 import io.ashlar.security.ClusterTrust;
 import io.ashlar.security.JoinToken;
@@ -58,7 +59,14 @@ public final class Enrollment {
                         mayReplace,
                         isWitness ? Boolean.TRUE : null,
                         names.isEmpty() ? null : names);
-        Schemas.Joined joined = issuer.post(PATH, wanted, Schemas.Joined.class);
+        return result(issuer.post(PATH, wanted, Schemas.Joined.class), keys, isWitness);
+    }
+
+    static Result result(Schemas.Joined joined, KeyPair keys, boolean isWitness) {
+        if (!isWitness && joined.caKey().isEmpty()) {
+            throw CliException.failed(
+                    "this node is registered as a witness, and cannot become a server; repeat this with a new token and --witness, or 'witness: true' in its configuration, or join with a new id");
+        }
         return new Result(
                 new TlsFiles(
                         Pem.certificate(joined.caCertificate()),
