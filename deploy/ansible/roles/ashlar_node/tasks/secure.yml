@@ -37,6 +37,14 @@
       {{ ansible_play_hosts | map('extract', hostvars) | selectattr('ashlar_node_security')
          | map(attribute='inventory_hostname') | list }}
 
+- name: Check that a server has the CA
+  ansible.builtin.assert:
+    that: not ashlar_node_has_ca or hostvars[ashlar_node_source].ashlar_node_security | length > 0
+    fail_msg: >-
+      Only a witness is secure, and it issues no join tokens. Remove 'security' from its /etc/ashlar/node.yaml,
+      delete its /etc/ashlar/tls, restart it, and run this again.
+    quiet: true
+
 - name: Check the open cluster
   when: not ashlar_node_has_ca and inventory_hostname == ashlar_node_source
   block:
