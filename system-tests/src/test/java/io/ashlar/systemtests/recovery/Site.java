@@ -268,7 +268,7 @@ final class Site {
             result = run(node, command + " --yes");
         }
         String output = result.orThrow().output();
-        if (command.equals("ashlar node token")) {
+        if (command.startsWith("ashlar node token")) {
             token = output.strip();
         }
         return output;
