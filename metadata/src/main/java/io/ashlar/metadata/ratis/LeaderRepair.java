@@ -23,6 +23,8 @@ import org.apache.ratis.server.leader.LogAppender;
  *       all members so marked. This class clears the mark.
  *   <li>An appender that has stopped is never replaced, so its follower gets no entries. The leader
  *       then steps down, since a new term starts all appenders.
+ *   <li>A leader that is elected during a member's removal keeps that member's appender. If the
+ *       node joins again, that change and all later ones fail. The leader steps down.
  *   <li>A transfer of leadership that fails at once stays pending, and the leader refuses all
  *       changes while one is. This class removes it.
  * </ul>
@@ -69,7 +71,7 @@ final class LeaderRepair {
                             .collect(Collectors.toSet());
             endBootstrapping(members);
             removeFailedTransfer();
-            defect = missingAppenders(members);
+            defect = missingAppenders(members).or(() -> surplusAppenders(members));
         }
         failedChecks = defect.isPresent() ? failedChecks + 1 : 0;
         return defect.filter(_ -> failedChecks % CHECKS_TO_STEP_DOWN == 0);
@@ -105,5 +107,19 @@ final class LeaderRepair {
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of("it no longer replicates to " + missing);
+    }
+
+    /** A node that is joining is not a member yet, and is marked as bootstrapping. */
+    private Optional<String> surplusAppenders(Set<RaftPeerId> members) {
+        List<RaftPeerId> removed =
+                appenders.running().stream()
+                        .filter(each ->
+                                !each.getLeaderState().isFollowerBootstrapping(each.getFollower()))
+                        .map(LogAppender::getFollowerId)
+                        .filter(id -> !members.contains(id))
+                        .toList();
+        return removed.isEmpty()
+                ? Optional.empty()
+                : Optional.of("it still replicates to " + removed + ", which left the group");
     }
 }

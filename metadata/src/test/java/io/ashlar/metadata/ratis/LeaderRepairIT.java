@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.ratis.server.leader.LogAppender;
@@ -30,27 +31,15 @@ class LeaderRepairIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
     @TempDir Path root;
+    private final UUID cluster = UUID.randomUUID();
+    private final List<Voter> nodes = LocalCluster.voters(3);
     private final List<RatisEngine> engines = new ArrayList<>();
     private final Queue<String> halts = new ConcurrentLinkedQueue<>();
 
     /** Starts three nodes, and returns the leader's appenders. */
     private List<LogAppender> start(int voters) {
-        UUID cluster = UUID.randomUUID();
-        List<Voter> nodes = LocalCluster.voters(3);
         for (Voter node : nodes) {
-            var config =
-                    new EngineConfig(
-                            node.node(),
-                            node.raftAddress(),
-                            cluster,
-                            root.resolve(node.node().toString()),
-                            nodes.subList(0, voters),
-                            engines.size() < voters,
-                            new UUID(1, 1),
-                            new EngineConfig.Timing(
-                                    Duration.ofSeconds(2), Duration.ofSeconds(3), 1000, 100),
-                            halts::add);
-            engines.add(RatisEngine.start(config, new RatisEngineIT.TextMachine()));
+            engines.add(start(node, root, nodes.subList(0, voters), engines.size() < voters));
         }
         List<RatisEngine> listeners = engines.subList(voters, 3);
         listeners.forEach(RatisEngine::follow);
@@ -61,6 +50,22 @@ class LeaderRepairIT {
         return engines.stream()
                 .flatMap(engine -> engine.run().appenders().running().stream())
                 .toList();
+    }
+
+    private RatisEngine start(Voter node, Path parent, List<Voter> voters, boolean isFirstVoter) {
+        var config =
+                new EngineConfig(
+                        node.node(),
+                        node.raftAddress(),
+                        cluster,
+                        parent.resolve(node.node().toString()),
+                        voters,
+                        isFirstVoter,
+                        new UUID(1, 1),
+                        new EngineConfig.Timing(
+                                Duration.ofSeconds(2), Duration.ofSeconds(3), 1000, 100),
+                        halts::add);
+        return RatisEngine.start(config, new RatisEngineIT.TextMachine());
     }
 
     private void assertAllApplyAnEntry() {
@@ -117,6 +122,44 @@ class LeaderRepairIT {
         } finally {
             field.set(server, executor);
         }
+        assertAllApplyAnEntry();
+    }
+
+    /** The removal is begun without a majority, and completed by the leader of the next term. */
+    @Test
+    void aNodeJoinsAgainAfterItsRemovalHasOutlastedATerm() {
+        List<Integer> followers =
+                start(3).stream()
+                        .map(each -> Peers.node(each.getFollowerId()).value() - 1)
+                        .toList();
+        int staying = followers.getFirst();
+        int leaving = followers.getLast();
+        Voter removed = nodes.get(leaving);
+        List<Voter> others = nodes.stream().filter(node -> !node.equals(removed)).toList();
+        RatisEngine leader =
+                engines.stream()
+                        .filter(each -> each.status().role() == Role.LEADER)
+                        .findAny()
+                        .orElseThrow();
+        engines.get(staying).close();
+        // Ratis goes on waiting for the majority, which needs the stopped node.
+        var _ = leader.changeVoters(nodes, others, Set.of(removed.node()));
+        await("the removal is in the log")
+                .atMost(TIMEOUT)
+                .until(() -> !leader.run().division().getRaftConf().getPreviousPeers().isEmpty());
+        engines.get(leaving).close();
+        await("the term ends").atMost(TIMEOUT).until(() -> leader.status().role() != Role.LEADER);
+        engines.set(staying, start(nodes.get(staying), root, nodes, false));
+        await("the next term").atMost(TIMEOUT).until(leader::isCaughtUpLeader);
+
+        RatisEngine joining = start(removed, root.resolve("empty"), others, false);
+        engines.set(leaving, joining);
+        joining.follow();
+
+        await("it has joined")
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> joining.run().isListener());
         assertAllApplyAnEntry();
     }
 
