@@ -4,6 +4,8 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PeerTransport.Lane;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,12 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simulated network between nodes: delays, stalls, one-way and two-way partitions, and broken
- * streams. A stream never drops or reorders messages; when it breaks, a seeded prefix of those in
- * flight is delivered.
+ * The simulated network between nodes: delays, stalls, one-way and two-way partitions, blocked
+ * lanes, the loss of large messages, and broken streams. A stream never drops or reorders messages;
+ * when it breaks, a seeded prefix of those in flight is delivered.
  */
 public final class SimNetwork {
     /**
@@ -43,7 +46,12 @@ public final class SimNetwork {
         void onSent(ProcessId from, NodeId to, PeerMessage message);
     }
 
+    /** The largest body that passes a link with a smaller MTU. */
+    static final int SMALL_BYTES_MAX = 1_400;
+
     private record Link(NodeId from, NodeId to) {}
+
+    private record LaneLink(Lane lane, NodeId from, NodeId to) {}
 
     private final SimWorld world;
     private final SimRandom random;
@@ -52,6 +60,8 @@ public final class SimNetwork {
 
     private final Map<NodeId, SimTransport> transports = new TreeMap<>();
     private final Set<Link> cuts = new HashSet<>();
+    private final Set<LaneLink> blockedLanes = new HashSet<>();
+    private final Set<Link> smallMtus = new HashSet<>();
     private final Map<NodeId, Long> deafSinceNanos = new TreeMap<>();
     private final Map<Link, Long> stalledUntilNanos = new HashMap<>();
     private final Map<Link, Long> extraDelayNanos = new HashMap<>();
@@ -217,7 +227,93 @@ public final class SimNetwork {
         }
     }
 
+    /**
+     * Blocks the streams of one lane from one node to the other, as a firewall would. The other
+     * lane, the opposite direction and the control log are unaffected.
+     */
+    public void blockLane(Lane lane, NodeId from, NodeId to) {
+        if (blockedLanes.add(new LaneLink(lane, from, to))) {
+            world.trace("net: block %s %s -> %s", lane, from, to);
+            streams.stream()
+                    .filter(stream ->
+                            stream.lane() == lane
+                                    && stream.from().equals(from)
+                                    && stream.to().equals(to))
+                    .forEach(this::breakIfStillBlocked);
+        }
+    }
+
+    /** Blocks one lane between a node and all others, in both directions. */
+    public void blockLane(Lane lane, NodeId node) {
+        forEachLink(node, (from, to) -> blockLane(lane, from, to));
+    }
+
+    /**
+     * Drops messages above {@link #SMALL_BYTES_MAX} from one node to the other, on both lanes. Such
+     * a message holds up its stream until that breaks. New streams can be established.
+     */
+    public void lowerMtu(NodeId from, NodeId to) {
+        if (smallMtus.add(new Link(from, to))) {
+            world.trace("net: small MTU %s -> %s", from, to);
+        }
+    }
+
+    /** Drops large messages to and from a node, as a smaller MTU on its switch port does. */
+    public void lowerMtu(NodeId node) {
+        forEachLink(node, this::lowerMtu);
+    }
+
+    private void forEachLink(NodeId node, BiConsumer<NodeId, NodeId> action) {
+        for (NodeId other : nodes()) {
+            if (!other.equals(node)) {
+                action.accept(node, other);
+                action.accept(other, node);
+            }
+        }
+    }
+
+    boolean isBlocked(Lane lane, NodeId from, NodeId to) {
+        return !blockedLanes.isEmpty() && blockedLanes.contains(new LaneLink(lane, from, to));
+    }
+
+    /** Whether a blocked lane or a smaller MTU stops this message; null stands for a small one. */
+    boolean stops(SimStream stream, @Nullable PeerMessage message) {
+        if (isBlocked(stream.lane(), stream.from(), stream.to())) {
+            return true;
+        }
+        if (message == null
+                || smallMtus.isEmpty()
+                || !smallMtus.contains(new Link(stream.from(), stream.to()))) {
+            return false;
+        }
+        ByteBuf body = Unpooled.buffer();
+        message.encode(body);
+        return body.readableBytes() > SMALL_BYTES_MAX;
+    }
+
+    /** As after a cut, the sender detects by a timeout that nothing is acknowledged. */
+    void breakIfStillBlocked(SimStream stream) {
+        world.after(
+                random.skewed(200 * SimWorld.MILLI, 10 * SimWorld.SECOND),
+                () -> {
+                    if (!stream.isBroken() && stream.isStopped()) {
+                        breakStream(stream);
+                    }
+                });
+    }
+
+    /** Unblocks all lanes and restores all MTUs. */
+    public void healLanes() {
+        if (!blockedLanes.isEmpty() || !smallMtus.isEmpty()) {
+            world.trace("net: heal all lanes and MTUs");
+            blockedLanes.clear();
+            smallMtus.clear();
+            streams.forEach(SimStream::retransmit);
+        }
+    }
+
     public void healAll() {
+        healLanes();
         for (Link link : cuts.stream().sorted(SimNetwork::compare).toList()) {
             heal(link.from, link.to);
         }
@@ -243,6 +339,8 @@ public final class SimNetwork {
         streams.add(stream);
         if (!passesBothWays(stream.from(), stream.to())) {
             breakIfStillCut(stream);
+        } else if (stream.isStopped()) {
+            breakIfStillBlocked(stream);
         }
     }
 

@@ -33,6 +33,9 @@ final class SimStream {
     private boolean broken;
     private boolean closed;
 
+    /** Whether the timeout for a message that does not pass is running. */
+    private boolean isTimingOut;
+
     SimStream(
             SimNetwork network,
             SimTransport sender,
@@ -83,6 +86,12 @@ final class SimStream {
                 || (from().equals(other) && to().equals(one));
     }
 
+    /** Whether its lane is blocked, or its next message is too large for the link. */
+    boolean isStopped() {
+        Envelope head = inFlight.peek();
+        return network.stops(this, head == null ? null : head.message);
+    }
+
     /** Discards all undelivered messages, including those that have arrived. */
     void close() {
         closed = true;
@@ -115,6 +124,7 @@ final class SimStream {
 
     /** Resends the messages in flight after a partition has healed. */
     void retransmit() {
+        isTimingOut = false;
         long now = network.world().nowNanos();
         for (Envelope envelope : inFlight) {
             if (envelope.arrivesAtNanos <= now) {
@@ -133,6 +143,15 @@ final class SimStream {
         if (head == null
                 || head.arrivesAtNanos > network.world().nowNanos()
                 || !network.delivers(from(), to())) {
+            return;
+        }
+        if (isStopped()) {
+            if (broken) {
+                inFlight.clear();
+            } else if (!isTimingOut) {
+                isTimingOut = true;
+                network.breakIfStillBlocked(this);
+            }
             return;
         }
         inFlight.poll();
@@ -157,7 +176,9 @@ final class SimStream {
     void breakNow() {
         broken = true;
         int surviving =
-                network.delivers(from(), to()) ? network.random().nextInt(inFlight.size() + 1) : 0;
+                network.delivers(from(), to()) && !isStopped()
+                        ? network.random().nextInt(inFlight.size() + 1)
+                        : 0;
         network.world()
                 .trace(
                         "net: stream %s -> %s %s #%d breaks, %d of %d survive",

@@ -133,7 +133,8 @@ public final class SimTransport implements PeerTransport {
                 || !target.started
                 || !target.process.isAlive()
                 || !network.passesBothWays(self().node(), peer)
-                || !network.delivers(self().node(), peer)) {
+                || !network.delivers(self().node(), peer)
+                || network.isBlocked(lane, self().node(), peer)) {
             connectLater(lane, peer);
             return;
         }

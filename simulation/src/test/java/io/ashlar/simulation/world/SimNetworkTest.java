@@ -19,6 +19,9 @@ final class SimNetworkTest {
     private static final NodeId TWO = new NodeId(2);
 
     private record Number(int value) implements PeerMessage {
+        /** This value makes a large message. */
+        static final int LARGE = -1;
+
         @Override
         public int type() {
             return 5;
@@ -26,7 +29,7 @@ final class SimNetworkTest {
 
         @Override
         public void encode(ByteBuf out) {
-            out.writeInt(value);
+            out.writeInt(value).writeZero(value == LARGE ? SimNetwork.SMALL_BYTES_MAX : 0);
         }
     }
 
@@ -47,7 +50,9 @@ final class SimNetworkTest {
 
         @Override
         public PeerMessage decode(int type, ByteBuf body) {
-            return new Number(body.readInt());
+            Number number = new Number(body.readInt());
+            body.skipBytes(body.readableBytes());
+            return number;
         }
 
         @Override
@@ -152,6 +157,37 @@ final class SimNetworkTest {
             }
         }
         assertThat(lossy).isGreaterThan(20);
+    }
+
+    @Test
+    void aBlockedLaneBreaksAloneAndStaysDown() {
+        Pair pair = new Pair(7);
+        long liveness = pair.sender.streamNumber(Lane.LIVENESS, TWO);
+        pair.network.blockLane(Lane.DATA, TWO);
+        pair.send(0, 5);
+        pair.world.runFor(15 * SimWorld.SECOND);
+        assertThat(pair.receiving.received).isEmpty();
+        assertThat(pair.sender.streamNumber(Lane.DATA, TWO)).isZero();
+        assertThat(pair.sender.streamNumber(Lane.LIVENESS, TWO)).isEqualTo(liveness);
+
+        pair.network.healAll();
+        pair.world.runFor(SimWorld.SECOND);
+        pair.send(5, 6);
+        pair.world.runFor(SimWorld.SECOND);
+        assertThat(pair.receiving.received).containsExactly(5);
+    }
+
+    @Test
+    void aLargeMessageHoldsUpItsStreamBehindASmallMtu() {
+        Pair pair = new Pair(7);
+        pair.network.lowerMtu(TWO);
+        pair.send(-2, 2);
+        pair.world.runFor(15 * SimWorld.SECOND);
+        assertThat(pair.receiving.received).containsExactly(-2);
+
+        pair.send(2, 3); // on the next stream
+        pair.world.runFor(SimWorld.SECOND);
+        assertThat(pair.receiving.received).containsExactly(-2, 2);
     }
 
     @Test
