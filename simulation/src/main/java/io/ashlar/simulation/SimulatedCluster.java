@@ -838,6 +838,11 @@ public final class SimulatedCluster
         simNode(node).disks().forEach(disk -> disk.hang(nanos));
     }
 
+    /** Hangs the reads of the node's disks for this long. Writes still complete. */
+    public void hangDiskReads(NodeId node, long nanos) {
+        simNode(node).disks().forEach(disk -> disk.hangReads(nanos));
+    }
+
     @Override
     public void fillDisk(NodeId node, boolean nearlyFull, boolean full) {
         simNode(node).disks().forEach(disk -> disk.setFull(nearlyFull, full));

@@ -256,7 +256,7 @@ public final class SimDevice implements ChunkDevice {
     /** Reads the value after a delay, and calls back after another. */
     private <T> void fetch(Supplier<T> value, Executor executor, Consumer<T> done) {
         process.after(
-                disk.applyDelay(),
+                disk.readDelay(),
                 () -> {
                     T taken = value.get();
                     process.after(

@@ -107,6 +107,7 @@ public final class SimDisk {
     private final Map<PgId, GroupStore> durable = new TreeMap<>();
     private final ArrayDeque<List<StoreOp>> unsynced = new ArrayDeque<>();
     private long hangsUntilNanos;
+    private long readsHangUntilNanos;
     private long extraSyncNanos;
     private long readBytesPeak;
     private boolean full;
@@ -151,6 +152,10 @@ public final class SimDisk {
         return hang() + delay(settings.applyNanosMin, settings.applyNanosMax);
     }
 
+    long readDelay() {
+        return Math.max(applyDelay(), readsHangUntilNanos - world.nowNanos());
+    }
+
     long syncDelay() {
         return hang() + extraSyncNanos + delay(settings.syncNanosMin, settings.syncNanosMax);
     }
@@ -168,6 +173,12 @@ public final class SimDisk {
     public void hang(long nanos) {
         world.trace("disk %s: hangs for %d ms", node, nanos / SimWorld.MILLI);
         hangsUntilNanos = world.nowNanos() + nanos;
+    }
+
+    /** Delays reads for this long, without an error. Writes still complete. */
+    public void hangReads(long nanos) {
+        world.trace("disk %s: reads hang for %d ms", node, nanos / SimWorld.MILLI);
+        readsHangUntilNanos = world.nowNanos() + nanos;
     }
 
     private long delay(long min, long max) {
