@@ -1,6 +1,7 @@
 package io.ashlar.metadata;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
@@ -18,6 +19,11 @@ public interface MetadataClient {
      * cluster, but never goes back.
      */
     ControlState state();
+
+    /** The failover timers that this process uses now. Cheap, and callable from any thread. */
+    default FailoverTimers timers() {
+        return FailoverTimers.STANDARD;
+    }
 
     /**
      * Calls the listener with the present state, then with newer ones, in order. States may be

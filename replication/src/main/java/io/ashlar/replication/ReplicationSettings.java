@@ -1,15 +1,11 @@
 package io.ashlar.replication;
 
-import io.ashlar.common.Check;
+import io.ashlar.metadata.MetadataClient;
 
 /**
- * Timeouts and limits of the placement-group protocol. Times are in nanoseconds.
+ * Timeouts and limits of the placement-group protocol. Times are in nanoseconds. The failover
+ * timers are in {@link MetadataClient#timers}.
  *
- * @param heartbeatNanos the heartbeat interval
- * @param leaseNanos how long an acknowledged heartbeat lets a primary serve reads, from when it was
- *     sent
- * @param graceNanos how long a secondary waits after its last heartbeat reply before it requests a
- *     takeover; exceeds the lease by more than the clock drift in that time
  * @param tickNanos the timer resolution
  * @param resendNanos the retransmission interval
  * @param joinNanos how often a non-member requests to become a learner
@@ -25,9 +21,6 @@ import io.ashlar.common.Check;
  * @param reconcileBytes the memory budget of all reconciling groups of a process
  */
 public record ReplicationSettings(
-        long heartbeatNanos,
-        long leaseNanos,
-        long graceNanos,
         long tickNanos,
         long resendNanos,
         long joinNanos,
@@ -40,32 +33,8 @@ public record ReplicationSettings(
         long reconcileBytes) {
     private static final long MILLI = 1_000_000L;
 
-    public ReplicationSettings {
-        Check.argument(
-                graceNanos > leaseNanos + leaseNanos / 10,
-                "grace %s, lease %s",
-                graceNanos,
-                leaseNanos);
-        Check.argument(
-                leaseNanos > 2 * heartbeatNanos,
-                "lease %s, heartbeat %s",
-                leaseNanos,
-                heartbeatNanos);
-    }
-
-    /**
-     * The duration of a secondary's read lease: half a lease, so that a primary whose own lease is
-     * a few heartbeats old can still grant one.
-     */
-    public long readLeaseNanos() {
-        return leaseNanos / 2;
-    }
-
     public static final ReplicationSettings DEFAULT =
             new ReplicationSettings(
-                    250 * MILLI,
-                    1_500 * MILLI,
-                    2_000 * MILLI,
                     50 * MILLI,
                     500 * MILLI,
                     500 * MILLI,
@@ -79,9 +48,6 @@ public record ReplicationSettings(
 
     public ReplicationSettings withLimits(int entries, int pieceBytes, int pieceBytesInFlight) {
         return new ReplicationSettings(
-                heartbeatNanos,
-                leaseNanos,
-                graceNanos,
                 tickNanos,
                 resendNanos,
                 joinNanos,
@@ -96,9 +62,6 @@ public record ReplicationSettings(
 
     public ReplicationSettings withStableNanos(long nanos) {
         return new ReplicationSettings(
-                heartbeatNanos,
-                leaseNanos,
-                graceNanos,
                 tickNanos,
                 resendNanos,
                 joinNanos,
@@ -113,9 +76,6 @@ public record ReplicationSettings(
 
     public ReplicationSettings withReconcileBytes(long bytes) {
         return new ReplicationSettings(
-                heartbeatNanos,
-                leaseNanos,
-                graceNanos,
                 tickNanos,
                 resendNanos,
                 joinNanos,
@@ -130,9 +90,6 @@ public record ReplicationSettings(
 
     public ReplicationSettings withLearning(long bytesInFlight) {
         return new ReplicationSettings(
-                heartbeatNanos,
-                leaseNanos,
-                graceNanos,
                 tickNanos,
                 resendNanos,
                 joinNanos,

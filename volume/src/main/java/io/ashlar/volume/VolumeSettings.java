@@ -1,6 +1,7 @@
 package io.ashlar.volume;
 
 import io.ashlar.common.Check;
+import io.ashlar.metadata.failover.FailoverTimers;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 
@@ -8,10 +9,12 @@ import java.util.function.IntSupplier;
  * The timeouts and limits of a {@code VolumeNode}. All must be positive.
  *
  * @param ticketInterval how often an owner issues a new ticket
- * @param heartbeatInterval how often a node sends its newest ticket, which is also its heartbeat
+ * @param heartbeatInterval how often a node sends its newest ticket, which is also its heartbeat,
+ *     under the standard failover timers
  * @param ageMax the age bound (docs/protocol.md, "Tickets"): an older command is rejected instead
  *     of issued. Well below hosts' command timeouts
- * @param ownerSilenceMax an owner that is unreachable for this long loses its volumes
+ * @param ownerSilenceMax an owner that is unreachable for this long loses its volumes, under the
+ *     standard failover timers
  * @param pathSilenceMax a node that is unreachable for this long is reported as an unavailable path
  * @param answerHoldMax how long a rejection is delayed while waiting for a fresh ticket
  * @param pingAnswerMax how long a rejection is delayed while waiting for the host's ping reply
@@ -107,6 +110,18 @@ public record VolumeSettings(
                 64,
                 15,
                 MoveSettings.defaults());
+    }
+
+    /** How often a node sends its ticket under the given timers, in nanoseconds. */
+    public long heartbeatNanos(FailoverTimers timers) {
+        return timers == FailoverTimers.STANDARD
+                ? heartbeatInterval.toNanos()
+                : timers.heartbeatNanos();
+    }
+
+    /** After how long an unreachable owner loses its volumes under the given timers. */
+    public long ownerSilenceNanos(FailoverTimers timers) {
+        return timers == FailoverTimers.STANDARD ? ownerSilenceMax.toNanos() : timers.graceNanos();
     }
 
     /** Returns a copy with every memory limit capped at {@code bytesMax}. */

@@ -8,6 +8,7 @@ import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.jobs.JobBoard;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
@@ -531,7 +532,7 @@ public final class PlacementGroup {
                 || !sameDevice
                 || replica.learnState() != null
                 || now - Math.max(environment.startedNanos(), configSinceNanos)
-                        <= environment.settings().graceNanos()
+                        <= FailoverTimers.STANDARD.graceNanos()
                                 * (hasRunningMember(current) ? RUNNING_MEMBER_GRACES : 1)
                 || environment.suspendsFailureDetection()) {
             return;
@@ -557,7 +558,7 @@ public final class PlacementGroup {
                             && !environment
                                     .leases()
                                     .isUnresponsive(
-                                            member.process(), environment.settings().graceNanos());
+                                            member.process(), FailoverTimers.STANDARD.graceNanos());
                 });
     }
 

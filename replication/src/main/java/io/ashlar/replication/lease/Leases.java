@@ -4,9 +4,9 @@ import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
-import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.replication.wire.LeaseMessage.Heartbeat;
 import io.ashlar.replication.wire.LeaseMessage.HeartbeatReply;
 import java.util.ArrayDeque;
@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * This process's leases (docs/protocol.md, "Leases and grace"). Leases are per pair of processes,
@@ -54,16 +55,16 @@ public final class Leases {
     }
 
     private final Clock clock;
-    private final ReplicationSettings settings;
+    private final Supplier<FailoverTimers> timers;
     private final PgRules rules;
     private final ProcessId self;
     private final Map<ProcessId, Peer> peers = new HashMap<>();
     private final Map<NodeId, Peer> byNode = new HashMap<>();
 
-    public Leases(ProcessId self, Clock clock, ReplicationSettings settings, PgRules rules) {
+    public Leases(ProcessId self, Clock clock, Supplier<FailoverTimers> timers, PgRules rules) {
         this.self = self;
         this.clock = clock;
-        this.settings = settings;
+        this.timers = timers;
         this.rules = rules;
     }
 
@@ -137,7 +138,7 @@ public final class Leases {
         long now = clock.nanos() + forNanos;
         for (Answer answer : peer.answers) {
             if ((answer.configIndex <= viewIndex || !rules.has(Rule.LEASE_INDEX))
-                    && now - answer.fromNanos < settings.leaseNanos()) {
+                    && now - answer.fromNanos < timers.get().leaseNanos()) {
                 return true;
             }
         }
@@ -215,7 +216,7 @@ public final class Leases {
     public synchronized int freePercent() {
         int least = 100;
         for (Map.Entry<ProcessId, Peer> each : peers.entrySet()) {
-            if (!isUnresponsive(each.getKey(), 2 * settings.graceNanos())) {
+            if (!isUnresponsive(each.getKey(), 2 * timers.get().graceNanos())) {
                 least = Math.min(least, each.getValue().freePercent);
             }
         }
@@ -233,10 +234,10 @@ public final class Leases {
             if (peer == null
                     || peer.takeovers > 0
                     || peer.answeredNanos == NEVER
-                    || now - peer.answeredNanos > settings.graceNanos() / 2
+                    || now - peer.answeredNanos > timers.get().graceNanos() / 2
                     || peer.answers.isEmpty()
                     || peer.answers.getLast().configIndex > viewIndex
-                    || now - peer.answers.getLast().fromNanos > settings.leaseNanos() / 2) {
+                    || now - peer.answers.getLast().fromNanos > timers.get().leaseNanos() / 2) {
                 return false;
             }
         }
@@ -250,7 +251,7 @@ public final class Leases {
 
     private boolean isGraceOver(Peer peer, long sinceNanos) {
         long last = peer.answeredNanos == NEVER ? sinceNanos : peer.answeredNanos;
-        return !rules.has(Rule.GRACE) || clock.nanos() - last > settings.graceNanos();
+        return !rules.has(Rule.GRACE) || clock.nanos() - last > timers.get().graceNanos();
     }
 
     /**

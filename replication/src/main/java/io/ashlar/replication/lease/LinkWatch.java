@@ -2,10 +2,10 @@ package io.ashlar.replication.lease;
 
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Links.Link;
 import io.ashlar.metadata.state.Sides;
-import io.ashlar.replication.ReplicationSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Detects broken links: pairs of live nodes that cannot reach each other (docs/protocol.md, "Broken
@@ -58,8 +59,7 @@ public final class LinkWatch {
 
     private final NodeId self;
     private final Clock clock;
-    private final long silenceNanos;
-    private final long heartbeatNanos;
+    private final Supplier<FailoverTimers> timers;
     private final Map<NodeId, Report> reports = new TreeMap<>();
 
     /** Since when each node has been continuously live. */
@@ -69,11 +69,10 @@ public final class LinkWatch {
     private long updatedNanos;
     private volatile Links links = Links.INTACT;
 
-    public LinkWatch(NodeId self, Clock clock, ReplicationSettings settings) {
+    public LinkWatch(NodeId self, Clock clock, Supplier<FailoverTimers> timers) {
         this.self = self;
         this.clock = clock;
-        this.silenceNanos = settings.leaseNanos();
-        this.heartbeatNanos = settings.heartbeatNanos();
+        this.timers = timers;
         this.updatedNanos = clock.nanos();
     }
 
@@ -95,7 +94,7 @@ public final class LinkWatch {
      */
     public synchronized List<NodeId> update(Collection<NodeId> nodes, Sides sides) {
         long now = clock.nanos();
-        long pausedNanos = now - updatedNanos - 2 * heartbeatNanos;
+        long pausedNanos = now - updatedNanos - 2 * timers.get().heartbeatNanos();
         updatedNanos = now;
         if (pausedNanos > 0) {
             // This process was paused or late, so the peers' heartbeats may still be unread.
@@ -120,7 +119,7 @@ public final class LinkWatch {
 
     private boolean isHeard(NodeId node) {
         Report report = reports.get(node);
-        return report != null && updatedNanos - report.atNanos < silenceNanos;
+        return report != null && updatedNanos - report.atNanos < timers.get().leaseNanos();
     }
 
     private void updateLiveNodes(Collection<NodeId> nodes, long now) {
@@ -187,8 +186,8 @@ public final class LinkWatch {
 
     /** A node that has just started does not reach all peers at the same moment. */
     private boolean isSettled(Pair pair, long now) {
-        return now - aliveNanos.getOrDefault(pair.one, now) > 2 * silenceNanos
-                && now - aliveNanos.getOrDefault(pair.other, now) > 2 * silenceNanos;
+        return now - aliveNanos.getOrDefault(pair.one, now) > 2 * timers.get().leaseNanos()
+                && now - aliveNanos.getOrDefault(pair.other, now) > 2 * timers.get().leaseNanos();
     }
 
     private void update(
@@ -211,7 +210,7 @@ public final class LinkWatch {
         // Peers do not all notice a crashed node in the same heartbeat interval.
         if (history.brokenNanos == NEVER || !areSettled) {
             history.brokenNanos = now;
-        } else if (now - history.brokenNanos >= 2 * heartbeatNanos) {
+        } else if (now - history.brokenNanos >= 2 * timers.get().heartbeatNanos()) {
             history.counts = true;
             history.upNanos = NEVER;
             history.stableNanos =

@@ -6,7 +6,6 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Sides;
-import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.replication.wire.LeaseMessage;
 import java.util.HashSet;
 import java.util.List;
@@ -29,21 +28,14 @@ public final class TieBreak {
     private final Clock clock;
     private final MetadataClient metadata;
     private final Leases leases;
-    private final ReplicationSettings settings;
     private final Map<NodeId, Report> reports = new ConcurrentSkipListMap<>();
     private volatile Known known = new Known(ControlState.initial(), Set.of(), Sides.NONE);
 
-    public TieBreak(
-            NodeId self,
-            Clock clock,
-            MetadataClient metadata,
-            Leases leases,
-            ReplicationSettings settings) {
+    public TieBreak(NodeId self, Clock clock, MetadataClient metadata, Leases leases) {
         this.self = self;
         this.clock = clock;
         this.metadata = metadata;
         this.leases = leases;
-        this.settings = settings;
     }
 
     /**
@@ -77,7 +69,7 @@ public final class TieBreak {
      * taken over any later.
      */
     private Set<NodeId> absent(ControlState state) {
-        long silenceNanos = settings.leaseNanos() - 2 * settings.heartbeatNanos();
+        long silenceNanos = metadata.timers().leaseNanos() - 2 * metadata.timers().heartbeatNanos();
         return state.servers().stream()
                 .filter(node -> !node.id().equals(self))
                 .filter(node ->
@@ -100,7 +92,7 @@ public final class TieBreak {
     }
 
     private boolean isFresh(Report report) {
-        return clock.nanos() - report.atNanos < settings.leaseNanos();
+        return clock.nanos() - report.atNanos < metadata.timers().leaseNanos();
     }
 
     public void onReport(NodeId from, LeaseMessage.Working report) {

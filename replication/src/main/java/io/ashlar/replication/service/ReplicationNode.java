@@ -11,6 +11,7 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Sides;
@@ -135,10 +136,10 @@ public final class ReplicationNode implements BlockGroups {
         devices.forEach(this.devices::add);
         this.firstShard = shards.getFirst();
         this.livenessShard = livenessShard;
-        this.leases = new Leases(transport.self(), clock, settings, rules);
+        this.leases = new Leases(transport.self(), clock, metadata::timers, rules);
         this.admission = new RequestAdmission(transport);
         this.clients = new GroupClients(shards, transport, metadata.state());
-        this.links = new LinkWatch(transport.self().node(), clock, settings);
+        this.links = new LinkWatch(transport.self().node(), clock, metadata::timers);
         this.histories = new HistoryWatch(transport.self().node(), metadata, this::isReachable);
         this.latencies =
                 new LatencyMonitor(
@@ -148,7 +149,7 @@ public final class ReplicationNode implements BlockGroups {
                         this.devices.all(),
                         List.copyOf(shards),
                         livenessShard,
-                        process -> !leases.isUnresponsive(process, settings.leaseNanos()));
+                        process -> !leases.isUnresponsive(process, metadata.timers().leaseNanos()));
         this.environment =
                 new GroupEnvironment(
                         transport.self(),
@@ -160,7 +161,7 @@ public final class ReplicationNode implements BlockGroups {
                         clients,
                         ciphers,
                         leases,
-                        new TieBreak(transport.self().node(), clock, metadata, leases, settings),
+                        new TieBreak(transport.self().node(), clock, metadata, leases),
                         latencies::slowness,
                         counters,
                         new HandOvers(settings.handOversMax()),
@@ -177,7 +178,9 @@ public final class ReplicationNode implements BlockGroups {
                                 new FragmentClient(
                                         transport,
                                         metadata,
-                                        process -> isReachable(process, settings.leaseNanos()),
+                                        process ->
+                                                isReachable(
+                                                        process, metadata.timers().leaseNanos()),
                                         latencies::slowness),
                                 loader,
                                 transport.budgetBytes()),
@@ -298,9 +301,9 @@ public final class ReplicationNode implements BlockGroups {
         return groups.group(pg);
     }
 
-    /** Whether a process has answered a heartbeat within twice the grace period. */
+    /** Whether a process has answered a heartbeat within twice the standard grace period. */
     public boolean isReachable(ProcessId process) {
-        return isReachable(process, 2 * environment.settings().graceNanos());
+        return isReachable(process, 2 * FailoverTimers.STANDARD.graceNanos());
     }
 
     /** The same within a given time. */
@@ -401,7 +404,7 @@ public final class ReplicationNode implements BlockGroups {
             environment.metadata().state().nodes().keySet().forEach(this::sendPosition);
         }
         livenessShard.schedule(
-                environment.settings().heartbeatNanos(), () -> sendHeartbeats(count + 1));
+                environment.timers().heartbeatNanos(), () -> sendHeartbeats(count + 1));
     }
 
     private void sendPosition(NodeId to) {

@@ -4,25 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.replication.PgRules;
-import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.replication.wire.LeaseMessage.Heartbeat;
 import io.ashlar.replication.wire.LeaseMessage.HeartbeatReply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LeasesTest {
-    private static final ReplicationSettings SETTINGS = ReplicationSettings.DEFAULT;
+    private static final FailoverTimers TIMERS = FailoverTimers.STANDARD;
     private final ProcessId other = new ProcessId(new NodeId(2), 7);
     private long now = 1_000_000_000_000L;
     private final ProcessId self = new ProcessId(new NodeId(1), 4);
-    private final Leases leases = new Leases(self, () -> now, SETTINGS, PgRules.ALL);
+    private final Leases leases = new Leases(self, () -> now, () -> TIMERS, PgRules.ALL);
 
     /** Hole P3: an answer that waited in a stopped process's socket is as old as its beacon. */
     @Test
     void countsFromWhenTheBeaconWasSent() {
         long sent = now;
-        now += SETTINGS.leaseNanos() - 1;
+        now += TIMERS.leaseNanos() - 1;
         leases.onAnswer(other, new HeartbeatReply(4, sent, 5, 50));
         assertThat(leases.holds(other, 5)).isTrue();
         now += 1;
@@ -53,7 +53,7 @@ class LeasesTest {
      */
     @Test
     void anAnswerToAFormerProcessDoesNotCount() {
-        long clockOfBefore = now + 1_000 * SETTINGS.leaseNanos();
+        long clockOfBefore = now + 1_000 * TIMERS.leaseNanos();
         leases.onAnswer(other, new HeartbeatReply(3, clockOfBefore, 5, 50));
         assertThat(leases.holds(other, 5)).isFalse();
     }
@@ -68,7 +68,7 @@ class LeasesTest {
                         leases.onHeartbeat(
                                 other, new Heartbeat(1, false, false, false, List.of()), 5, 50))
                 .isPresent();
-        now += SETTINGS.graceNanos();
+        now += TIMERS.graceNanos();
         assertThat(leases.beginTakeover(other, 0)).isFalse();
         now += 1;
         assertThat(leases.beginTakeover(other, 0)).isTrue();
@@ -87,8 +87,8 @@ class LeasesTest {
     @Test
     void graceRunsFromTheConfigurationForWhoWasNeverHeard() {
         assertThat(leases.beginTakeover(other, now)).isFalse();
-        now += SETTINGS.graceNanos() + 1;
-        assertThat(leases.beginTakeover(other, now - SETTINGS.graceNanos() - 1)).isTrue();
+        now += TIMERS.graceNanos() + 1;
+        assertThat(leases.beginTakeover(other, now - TIMERS.graceNanos() - 1)).isTrue();
     }
 
     /** One that dies right after it was given the lead is not waited for any longer than others. */
@@ -98,7 +98,7 @@ class LeasesTest {
                         leases.onHeartbeat(
                                 other, new Heartbeat(1, false, false, false, List.of()), 5, 50))
                 .isPresent();
-        now += SETTINGS.graceNanos() + 1;
+        now += TIMERS.graceNanos() + 1;
         assertThat(leases.beginTakeover(other, now)).isTrue();
     }
 
@@ -106,10 +106,10 @@ class LeasesTest {
     @Test
     void aLeaseIsHeldForAsLongAsItsAnswerIsFresh() {
         leases.onAnswer(other, new HeartbeatReply(4, now, 5, 50));
-        assertThat(leases.holds(other, 5, SETTINGS.leaseNanos() - 1)).isTrue();
-        assertThat(leases.holds(other, 5, SETTINGS.leaseNanos())).isFalse();
+        assertThat(leases.holds(other, 5, TIMERS.leaseNanos() - 1)).isTrue();
+        assertThat(leases.holds(other, 5, TIMERS.leaseNanos())).isFalse();
         now += 1;
-        assertThat(leases.holds(other, 5, SETTINGS.leaseNanos() - 1)).isFalse();
+        assertThat(leases.holds(other, 5, TIMERS.leaseNanos() - 1)).isFalse();
     }
 
     /** Groups at rest are passed by only while no lease and no grace is near its end. */
@@ -122,11 +122,11 @@ class LeasesTest {
         leases.onHeartbeat(other, new Heartbeat(1, false, false, false, List.of()), 5, 50);
         assertThat(leases.areFresh(others, 5)).isTrue();
         assertThat(leases.areFresh(others, 4)).isFalse();
-        now += SETTINGS.leaseNanos() / 2 + 1;
+        now += TIMERS.leaseNanos() / 2 + 1;
         assertThat(leases.areFresh(others, 5)).isFalse();
         leases.onAnswer(other, new HeartbeatReply(4, now, 5, 50));
         assertThat(leases.areFresh(others, 5)).isTrue();
-        now += SETTINGS.graceNanos() / 2 - SETTINGS.leaseNanos() / 2;
+        now += TIMERS.graceNanos() / 2 - TIMERS.leaseNanos() / 2;
         assertThat(leases.areFresh(others, 5)).isFalse();
     }
 
@@ -140,7 +140,7 @@ class LeasesTest {
         assertThat(leases.freePercent()).isZero();
         assertThat(leases.isWritable(other, _ -> true)).isTrue();
         assertThat(leases.isWritable(third, _ -> true)).isFalse();
-        now += 2 * SETTINGS.graceNanos();
+        now += 2 * TIMERS.graceNanos();
         leases.onAnswer(other, new HeartbeatReply(4, now, 5, 40));
         assertThat(leases.freePercent()).isEqualTo(40);
     }

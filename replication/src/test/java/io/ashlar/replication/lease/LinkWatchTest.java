@@ -3,10 +3,10 @@ package io.ashlar.replication.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Links.Link;
 import io.ashlar.metadata.state.Sides;
-import io.ashlar.replication.ReplicationSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Four nodes send each other beacons; all have to come to the same view of the links. */
 class LinkWatchTest {
-    private static final ReplicationSettings SETTINGS = ReplicationSettings.DEFAULT;
+    private static final FailoverTimers TIMERS = FailoverTimers.STANDARD;
     private static final long SECOND = 1_000_000_000L;
     private static final List<NodeId> NODES =
             List.of(new NodeId(1), new NodeId(2), new NodeId(3), new NodeId(4));
@@ -27,12 +27,12 @@ class LinkWatchTest {
     private final Set<NodeId> down = new TreeSet<>();
 
     LinkWatchTest() {
-        NODES.forEach(node -> watches.put(node, new LinkWatch(node, () -> now, SETTINGS)));
+        NODES.forEach(node -> watches.put(node, new LinkWatch(node, () -> now, () -> TIMERS)));
         run(10);
     }
 
     private void run(long seconds) {
-        for (long end = now + seconds * SECOND; now < end; now += SETTINGS.heartbeatNanos()) {
+        for (long end = now + seconds * SECOND; now < end; now += TIMERS.heartbeatNanos()) {
             for (NodeId from : NODES) {
                 if (!down.contains(from)) {
                     List<NodeId> unheard = watches.get(from).update(NODES, Sides.NONE);

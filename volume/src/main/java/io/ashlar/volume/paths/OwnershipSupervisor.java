@@ -38,8 +38,7 @@ public final class OwnershipSupervisor {
     private final BooleanSupplier isIsolated;
     private final Supplier<Links> links;
     private final Liveness liveness;
-    private final long silenceMaxNanos;
-    private final long stallNanos;
+    private final VolumeSettings settings;
 
     /** Volumes with a proposal in flight, and their proposed owners. */
     private final SortedMap<VolumeId, NodeId> proposals = new TreeMap<>();
@@ -66,15 +65,14 @@ public final class OwnershipSupervisor {
         this.isIsolated = isIsolated;
         this.links = links;
         this.liveness = liveness;
-        this.silenceMaxNanos = settings.ownerSilenceMax().toNanos();
-        this.stallNanos = silenceMaxNanos / 2;
+        this.settings = settings;
         this.checkedNanos = clock.nanos();
     }
 
     /** Called about every heartbeat interval. */
     public void onTimer() {
         long now = clock.nanos();
-        boolean wasStalled = now - checkedNanos > stallNanos;
+        boolean wasStalled = now - checkedNanos > silenceMaxNanos() / 2;
         checkedNanos = now;
         if (wasStalled) {
             // This process was paused, so the peers' messages may still be unread.
@@ -112,6 +110,10 @@ public final class OwnershipSupervisor {
             }
             load.merge(nextOwner(volume), 1, Integer::sum);
         }
+    }
+
+    private long silenceMaxNanos() {
+        return settings.ownerSilenceNanos(metadata.timers());
     }
 
     private NodeId nextOwner(VolumeRecord volume) {
@@ -159,11 +161,11 @@ public final class OwnershipSupervisor {
             return "its node has restarted";
         }
         if (clock.nanos() - lostSinceNanos.getOrDefault(owner.node(), clock.nanos())
-                > silenceMaxNanos) {
+                > settings.ownerSilenceMax().toNanos()) {
             return "its node does not follow the control log";
         }
         long silent = liveness.silentNanos(owner);
-        return silent > silenceMaxNanos ? "silent for " + silent / 1_000_000 + " ms" : null;
+        return silent > silenceMaxNanos() ? "silent for " + silent / 1_000_000 + " ms" : null;
     }
 
     /**
@@ -180,12 +182,12 @@ public final class OwnershipSupervisor {
         // When a site fails, its other nodes reach their timeouts just after the owner.
         Comparator<NodeRecord> order =
                 Comparator.comparing((NodeRecord node) ->
-                                !liveness.isHeard(node.process(), silenceMaxNanos / 2))
+                                !liveness.isHeard(node.process(), silenceMaxNanos() / 2))
                         .thenComparingInt(node -> hindrances.of(node.id(), volume.pool()));
         for (NodeRecord node : view.nodes().values()) {
             if (!node.takesVolumes()
                     || node.process().equals(volume.owner())
-                    || !liveness.isHeard(node.process(), silenceMaxNanos)
+                    || !liveness.isHeard(node.process(), silenceMaxNanos())
                     || lostSinceNanos.containsKey(node.id())) {
                 continue;
             }

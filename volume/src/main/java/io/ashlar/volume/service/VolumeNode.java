@@ -243,7 +243,8 @@ public final class VolumeNode {
                             settings,
                             rules,
                             process ->
-                                    liveness.isHeard(process, settings.ownerSilenceMax().toNanos()),
+                                    liveness.isHeard(
+                                            process, settings.ownerSilenceNanos(metadata.timers())),
                             known,
                             counters,
                             statistics,

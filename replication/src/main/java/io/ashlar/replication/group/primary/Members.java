@@ -189,7 +189,7 @@ final class Members {
      */
     Set<NodeId> lost() {
         Set<NodeId> lost = new LinkedHashSet<>();
-        long leaseNanos = environment.settings().leaseNanos();
+        long leaseNanos = environment.timers().leaseNanos();
         long now = environment.clock().nanos();
         boolean mayGo = canRemoveStoppingMembers();
         for (SecondaryState member : secondaries.values()) {

@@ -4,6 +4,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.secondary.LocalReads;
@@ -67,7 +68,7 @@ public final class ReadLeases {
         this.primary = primary;
         this.group = group;
         this.environment = environment;
-        long readLeaseNanos = environment.settings().readLeaseNanos();
+        long readLeaseNanos = FailoverTimers.STANDARD.readLeaseNanos();
         this.heldNanos = readLeaseNanos + readLeaseNanos / 10;
     }
 

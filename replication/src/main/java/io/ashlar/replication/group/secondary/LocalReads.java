@@ -11,6 +11,7 @@ import io.ashlar.common.StageTimes;
 import io.ashlar.common.StageTimes.Span;
 import io.ashlar.common.trace.SlowLog;
 import io.ashlar.common.trace.Steps;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgReply;
@@ -149,7 +150,7 @@ public final class LocalReads {
         this.environment = environment;
         this.replica = replica;
         this.follower = follower;
-        this.readLeaseNanos = environment.settings().readLeaseNanos();
+        this.readLeaseNanos = FailoverTimers.STANDARD.readLeaseNanos();
         this.recalledNanos = environment.clock().nanos() - 1;
     }
 

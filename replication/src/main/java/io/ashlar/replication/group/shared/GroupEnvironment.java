@@ -8,6 +8,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.Isolation;
 import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ExternalImages;
 import io.ashlar.replication.JoinDelay;
@@ -67,12 +68,18 @@ public record GroupEnvironment(
         IntSupplier freePercent,
         long startedNanos,
         Consumer<String> fatal) {
+
+    /** The failover timers that this process uses now. */
+    public FailoverTimers timers() {
+        return metadata.timers();
+    }
+
     /**
      * Whether this process is isolated (see {@link Isolation}): fewer than a majority of the voters
      * have answered a heartbeat sent within the lease time, or it has lost a {@link TieBreak}.
      */
     public boolean isIsolated() {
-        return isIsolated(settings.leaseNanos());
+        return isIsolated(timers().leaseNanos());
     }
 
     private boolean isIsolated(long silenceNanos) {
@@ -90,7 +97,7 @@ public record GroupEnvironment(
      */
     public boolean suspendsFailureDetection() {
         return rules.has(Rule.DEAF_JUDGES_NOBODY)
-                && isIsolated(settings.leaseNanos() - 2 * settings.heartbeatNanos());
+                && isIsolated(timers().leaseNanos() - 2 * timers().heartbeatNanos());
     }
 
     /**

@@ -1,0 +1,48 @@
+package io.ashlar.metadata.failover;
+
+/**
+ * The timers that decide when a process counts as failed (ADR 8). A process may change from one set
+ * to the other at any time, so read them at each use. Times are in nanoseconds.
+ */
+public enum FailoverTimers {
+    STANDARD(250, 1_500, 2_000),
+    FAST(100, 400, 500);
+
+    private static final long MILLI = 1_000_000L;
+
+    private final long heartbeatNanos;
+    private final long leaseNanos;
+    private final long graceNanos;
+
+    FailoverTimers(long heartbeatMillis, long leaseMillis, long graceMillis) {
+        this.heartbeatNanos = heartbeatMillis * MILLI;
+        this.leaseNanos = leaseMillis * MILLI;
+        this.graceNanos = graceMillis * MILLI;
+    }
+
+    /** The heartbeat interval. */
+    public long heartbeatNanos() {
+        return heartbeatNanos;
+    }
+
+    /** How long an answered heartbeat lets a primary serve reads, from when it was sent. */
+    public long leaseNanos() {
+        return leaseNanos;
+    }
+
+    /**
+     * How long a secondary waits after answering a heartbeat before it requests a takeover. Exceeds
+     * the lease by more than the clock drift in that time.
+     */
+    public long graceNanos() {
+        return graceNanos;
+    }
+
+    /**
+     * The duration of a secondary's read lease: half a lease, so that a primary whose own lease is
+     * a heartbeat old can still grant one.
+     */
+    public long readLeaseNanos() {
+        return leaseNanos / 2;
+    }
+}

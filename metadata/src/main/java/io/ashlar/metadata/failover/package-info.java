@@ -1,0 +1,5 @@
+/** The failover timers, and how a process chooses between them. */
+@NullMarked
+package io.ashlar.metadata.failover;
+
+import org.jspecify.annotations.NullMarked;
