@@ -14,12 +14,26 @@ public interface PeerTransport {
     /** Largest body of a message, in bytes. */
     int BODY_BYTES_MAX = 2 * 1024 * 1024;
 
+    /** The body of a full-size probe, in bytes: more than a jumbo frame holds. */
+    int PROBE_BYTES = 10 * 1024;
+
     /** Separate connections and loops, so that leases never wait behind data. */
     enum Lane {
         /** Heartbeats, their replies, and tickets. */
         LIVENESS,
         /** Everything else. */
         DATA
+    }
+
+    /**
+     * What arrives from a node on the data lane. Only streams that have carried a full-size probe
+     * count, and there any part of a message does, so a slow link is not silent.
+     *
+     * @param silentNanos the time since data last arrived, or was left unread for backpressure
+     * @param hasHandshake whether a stream was established since, which takes only small packets
+     */
+    record Reception(long silentNanos, boolean hasHandshake) {
+        public static final Reception NOTHING = new Reception(Long.MAX_VALUE, false);
     }
 
     /** This process. */
@@ -67,5 +81,16 @@ public interface PeerTransport {
      */
     default long backlogNanos(NodeId to) {
         return 0;
+    }
+
+    /**
+     * Sends a frame on the data lane that shows only in the node's {@link #reception}. From the
+     * first call on, each stream to the node begins with a full-size probe.
+     */
+    default void probe(NodeId to, boolean isFullSize) {}
+
+    /** What arrives from a node that calls {@link #probe}. */
+    default Reception reception(NodeId from) {
+        return new Reception(0, false);
     }
 }

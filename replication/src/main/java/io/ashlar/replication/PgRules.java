@@ -28,6 +28,8 @@ public record PgRules(Set<Rule> off) {
          * A node on the losing side of a broken link removes no member and requests no takeover.
          */
         TIE_BREAK,
+        /** Nodes probe the data lane, and act if it is broken while heartbeats arrive. */
+        PROBE_DATA,
         /** A secondary waits for the grace period before it takes over. */
         GRACE,
         /** A proposed configuration constrains its proposer immediately. */

@@ -118,6 +118,7 @@ final class Combination {
         for (FaultKind kind : FaultKind.onRequest()) {
             // Runs with a slow disk take several times as long.
             if (kind != FaultKind.UPGRADE_NODE
+                    && kind != FaultKind.BREAK_LANE
                     && has()
                     && (kind != FaultKind.SLOW_DISK || random.chance(0.3))) {
                 kinds.add(kind);

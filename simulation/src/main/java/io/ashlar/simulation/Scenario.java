@@ -24,12 +24,13 @@ public enum Scenario {
     ANYTHING(drawn -> drawn),
     /** A random subset of all features and faults; see {@link Combination}. */
     COMBINED(drawn -> drawn),
-    /** Every kind of fault that needs no control loop and no older build, in one run. */
+    /** Every kind of short fault that needs no control loop and no older build, in one run. */
     EVERYTHING(drawn ->
             drawn.with(
                             new FaultInjector.Settings(
                                     EnumSet.complementOf(
                                             EnumSet.of(
+                                                    FaultKind.BREAK_LANE,
                                                     FaultKind.SLOW_DISK,
                                                     FaultKind.CHANGE_REPLICAS,
                                                     FaultKind.UPGRADE_NODE)),
@@ -155,6 +156,16 @@ public enum Scenario {
                                     10 * SimWorld.SECOND,
                                     FaultKind.HANG_DISK,
                                     FaultKind.KILL,
+                                    FaultKind.MOVE_OWNER))),
+    /** Lanes that fail alone, or for large messages only, for long enough to be detected. */
+    BROKEN_LANES(drawn ->
+            hectic(drawn)
+                    .with(
+                            FaultInjector.Settings.of(
+                                    3 * SimWorld.SECOND,
+                                    20 * SimWorld.SECOND,
+                                    FaultKind.BREAK_LANE,
+                                    FaultKind.RESTART_AT_ONCE,
                                     FaultKind.MOVE_OWNER))),
     /** Learners, and disks that reject one write and accept the next. */
     FULL_LEARNERS(

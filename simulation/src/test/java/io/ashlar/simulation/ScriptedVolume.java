@@ -17,6 +17,7 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
+import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.Arrays;
 import java.util.Objects;
@@ -24,11 +25,15 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A volume that no workload uses: a test writes and reads the first block of its chunks. */
-final class ScriptedVolume {
+public final class ScriptedVolume {
     private static final long TIMEOUT_NANOS = 60 * SimWorld.SECOND;
 
     private final SimulatedCluster cluster;
     private final VolumeRecord volume;
+
+    public ScriptedVolume(SimulatedCluster cluster, int chunks) {
+        this(cluster, chunks, Founding.CHUNK_BYTES);
+    }
 
     ScriptedVolume(SimulatedCluster cluster, int chunks, int chunkBytes) {
         this.cluster = cluster;
@@ -51,7 +56,7 @@ final class ScriptedVolume {
         return new ChunkId(volume.id(), ChunkId.FIRST_LAYER, index);
     }
 
-    PgId groupOf(long chunk) {
+    public PgId groupOf(long chunk) {
         ControlState state = cluster.newest();
         return volume.placementGroup(chunk, state.pools().get(volume.pool()));
     }
@@ -62,7 +67,7 @@ final class ScriptedVolume {
         return write.data();
     }
 
-    PgRequest.Write writeOf(long chunk) {
+    public PgRequest.Write writeOf(long chunk) {
         byte[] bytes = new byte[Sizes.BLOCK_BYTES];
         Arrays.fill(bytes, (byte) 7);
         Payload data = Payload.of(bytes);
@@ -107,8 +112,14 @@ final class ScriptedVolume {
         cluster.submit(new VolumeCommand.DeleteVolume(volume.id(), volume.accessEpoch()));
     }
 
+    /** The replication layer of a running node. */
+    public ReplicationNode groupsOf(NodeId node) {
+        return (ReplicationNode)
+                Objects.requireNonNull(cluster.simNode(node).life()).program().groups();
+    }
+
     /** Sends a request; the result is set when its reply arrives. */
-    AtomicReference<PgReply> start(NodeId by, PgRequest request) {
+    public AtomicReference<PgReply> start(NodeId by, PgRequest request) {
         SimNode.Life life = Objects.requireNonNull(cluster.simNode(by).life());
         AtomicReference<PgReply> reply = new AtomicReference<>();
         life.program().groups().submit(request, life.process().shard("script"), reply::set);

@@ -16,7 +16,8 @@ final class LinkChecks {
     static void run(ClusterSurvey survey, Consumer<Condition> raise) {
         for (Link link : survey.lostLinks()) {
             boolean isBothWays = survey.lostLinks().contains(new Link(link.to(), link.from()));
-            if (!isBothWays || link.from().compareTo(link.to()) < 0) {
+            if ((!isBothWays || link.from().compareTo(link.to()) < 0)
+                    && !isReportedByReceiver(survey, link)) {
                 raise.accept(lost(survey, link, isBothWays));
             }
         }
@@ -25,6 +26,18 @@ final class LinkChecks {
                 node.links().forEach(link -> checkTransport(node.id(), link, raise));
             }
         }
+    }
+
+    /** The receiver knows more about a broken data lane: see {@link LocalChecks#dataLane}. */
+    private static boolean isReportedByReceiver(ClusterSurvey survey, Link link) {
+        Schemas.Local answer = survey.answers().get(link.to());
+        String subject = subject(link.from().value(), link.to().value());
+        return answer != null
+                && answer.conditions() != null
+                && answer.conditions().stream()
+                        .anyMatch(each ->
+                                each.code().equals(HealthCode.LINK_LOST.name())
+                                        && each.subject().equals(subject));
     }
 
     private static Condition lost(ClusterSurvey survey, Link link, boolean isBothWays) {

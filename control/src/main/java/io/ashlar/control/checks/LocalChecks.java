@@ -6,6 +6,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.PrintableText;
+import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.replication.GroupStatus;
 import io.ashlar.security.Redaction;
 import java.nio.file.Path;
@@ -67,6 +68,31 @@ public record LocalChecks(NodeId node) {
                                 .formatted(node.value(), notBefore),
                         "correct the node's clock; if it is right, the CA was created with a wrong one:"
                                 + " replace it with 'ashlar cluster secure --new-ca'"));
+    }
+
+    /**
+     * Reports a node whose heartbeats arrive while its data does not.
+     *
+     * @param hasHandshake whether small packets have arrived on the data lane meanwhile
+     * @param port this node's network interface and its MTU, as text
+     */
+    public Condition dataLane(NodeRecord from, boolean hasHandshake, String port) {
+        int sender = from.id().value();
+        String address = from.addresses().data();
+        return HealthCode.LINK_LOST.about(
+                LinkChecks.subject(sender, node.value()),
+                "node %s receives heartbeats from node %s, but no data%s; it uses %s"
+                        .formatted(
+                                node.value(),
+                                sender,
+                                hasHandshake ? ": small frames pass and large ones do not" : "",
+                                port),
+                (hasHandshake
+                                ? ""
+                                : "check that no firewall blocks the data port of node %s, and "
+                                        .formatted(node.value()))
+                        + "give both nodes and every switch port between them the same MTU; on node %s, 'ping -M do -s SIZE' to the host of %s must succeed with the MTU minus 28 (48 for IPv6)"
+                                .formatted(node.value(), address));
     }
 
     /** Reports the replicas that have committed writes which their groups lack. */

@@ -117,6 +117,23 @@ class HealthCodesTest extends ApiFixture {
     }
 
     @Test
+    void aBrokenDataLaneIsReportedOnceWithTheMtu() {
+        NodeRecord sender = metadata.state().nodes().get(new NodeId(3));
+        links = new Links(List.of(new Links.Link(sender.id(), new NodeId(1))), List.of());
+        localConditions = () -> List.of(LOCAL.dataLane(sender, true, "eth0 with MTU 9000"));
+
+        assertThat(find(report(), HealthCode.LINK_LOST))
+                .singleElement()
+                .satisfies(condition -> {
+                    assertThat(condition.subject()).isEqualTo("link/3-1");
+                    assertThat(condition.message())
+                            .contains("small frames pass", "eth0 with MTU 9000");
+                    assertThat(condition.remedy())
+                            .contains("the same MTU", sender.addresses().data());
+                });
+    }
+
+    @Test
     void encodingAndDecodingReportThatTheyWaitForSpace() {
         encode();
         placeFragmentsOn(3);

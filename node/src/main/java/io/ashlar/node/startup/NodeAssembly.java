@@ -71,6 +71,7 @@ import io.ashlar.node.metrics.Metrics;
 import io.ashlar.node.recovery.ControlPlaneStart;
 import io.ashlar.node.recovery.MetadataFiles;
 import io.ashlar.node.recovery.StateExports;
+import io.ashlar.node.services.DataLaneHealth;
 import io.ashlar.node.services.KeyRing;
 import io.ashlar.node.services.MetadataReserve;
 import io.ashlar.node.services.RebuildMeter;
@@ -310,6 +311,7 @@ public final class NodeAssembly implements AutoCloseable {
         health.add(() -> new LocalChecks(self.node()).keptReplicas(groups.groups()));
         opened("latencies", groups.latencies().start(() -> sentBytes(transport))::run);
         health.add(() -> SlowChecks.of(groups.latencies().slowness().components()));
+        health.add(() -> DataLaneHealth.conditions(metadata.state(), groups, transport));
         run(
                 controlPlane
                         .guard()

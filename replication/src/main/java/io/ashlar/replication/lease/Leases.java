@@ -75,10 +75,15 @@ public final class Leases {
 
     /**
      * Answers a heartbeat, unless a takeover request against its sender is open. An isolated sender
-     * gets a reply that grants no lease and does not restart the grace period.
+     * gets a reply that grants no lease and does not restart the grace period. So does one that
+     * {@code isDenied}.
      */
     public synchronized Optional<HeartbeatReply> onHeartbeat(
-            ProcessId from, Heartbeat heartbeat, long configIndex, int freePercent) {
+            ProcessId from,
+            Heartbeat heartbeat,
+            long configIndex,
+            int freePercent,
+            boolean isDenied) {
         Peer peer = peer(from);
         peer.isolated = heartbeat.isolated();
         peer.leaving = heartbeat.leaving();
@@ -86,7 +91,7 @@ public final class Leases {
         if (peer.takeovers > 0 && rules.has(Rule.LEASE_WITHHELD)) {
             return Optional.empty();
         }
-        if (heartbeat.isolated() && rules.has(Rule.DEAF_IS_SILENT)) {
+        if (isDenied || (heartbeat.isolated() && rules.has(Rule.DEAF_IS_SILENT))) {
             configIndex = HeartbeatReply.NO_LEASE;
         } else {
             peer.answeredNanos = clock.nanos();

@@ -90,9 +90,11 @@ public final class LinkWatch {
      * Updates the link states. Called before each heartbeat.
      *
      * @param nodes all registered nodes
+     * @param brokenData the directions that {@link DataLinks} has found broken; they count at once
      * @return the nodes that this one receives nothing from, to be sent in the heartbeat
      */
-    public synchronized List<NodeId> update(Collection<NodeId> nodes, Sides sides) {
+    public synchronized List<NodeId> update(
+            Collection<NodeId> nodes, Sides sides, Collection<Link> brokenData) {
         long now = clock.nanos();
         long pausedNanos = now - updatedNanos - 2 * timers.get().heartbeatNanos();
         updatedNanos = now;
@@ -113,7 +115,12 @@ public final class LinkWatch {
         unheard.removeIf(this::isHeard);
         reports.put(self, new Report(unheard, now));
         updateLiveNodes(nodes, now);
-        links = evaluate(lost(), sides, now);
+        TreeSet<Link> lost = lost();
+        for (Link link : brokenData) {
+            lost.add(link);
+            count(histories.computeIfAbsent(Pair.of(link), _ -> new LinkHistory()));
+        }
+        links = evaluate(lost, sides, now);
         return new ArrayList<>(unheard);
     }
 
@@ -211,6 +218,12 @@ public final class LinkWatch {
         if (history.brokenNanos == NEVER || !areSettled) {
             history.brokenNanos = now;
         } else if (now - history.brokenNanos >= 2 * timers.get().heartbeatNanos()) {
+            count(history);
+        }
+    }
+
+    private static void count(LinkHistory history) {
+        if (!history.counts) {
             history.counts = true;
             history.upNanos = NEVER;
             history.stableNanos =

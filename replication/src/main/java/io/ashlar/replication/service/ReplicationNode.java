@@ -51,6 +51,7 @@ import io.ashlar.replication.group.shared.ScrubBudget;
 import io.ashlar.replication.group.shared.Turns;
 import io.ashlar.replication.group.shared.VolumeChanges;
 import io.ashlar.replication.latency.LatencyMonitor;
+import io.ashlar.replication.lease.DataLinks;
 import io.ashlar.replication.lease.HistoryWatch;
 import io.ashlar.replication.lease.Leases;
 import io.ashlar.replication.lease.LinkWatch;
@@ -97,6 +98,7 @@ public final class ReplicationNode implements BlockGroups {
     private final RequestAdmission admission;
     private final Leases leases;
     private final LinkWatch links;
+    private final DataLinks dataLinks;
     private final HistoryWatch histories;
     private final LatencyMonitor latencies;
     private final ReplicationCounters counters = new ReplicationCounters();
@@ -140,6 +142,7 @@ public final class ReplicationNode implements BlockGroups {
         this.admission = new RequestAdmission(transport);
         this.clients = new GroupClients(shards, transport, metadata.state());
         this.links = new LinkWatch(transport.self().node(), clock, metadata::timers);
+        this.dataLinks = new DataLinks(clock, rules, transport, metadata, this::sides);
         this.histories = new HistoryWatch(transport.self().node(), metadata, this::isReachable);
         this.latencies =
                 new LatencyMonitor(
@@ -162,6 +165,7 @@ public final class ReplicationNode implements BlockGroups {
                         ciphers,
                         leases,
                         new TieBreak(transport.self().node(), clock, metadata, leases),
+                        dataLinks,
                         latencies::slowness,
                         counters,
                         new HandOvers(settings.handOversMax()),
@@ -316,6 +320,11 @@ public final class ReplicationNode implements BlockGroups {
         return latencies.slowness().addTo(links.links());
     }
 
+    /** The nodes whose heartbeats arrive here while their data does not. */
+    public SortedMap<NodeId, PeerTransport.Reception> brokenDataLanes() {
+        return dataLinks.brokenInbound();
+    }
+
     /** Which side continues if the link between two sites or two servers fails. */
     public Sides sides() {
         return environment.tieBreak().sides();
@@ -419,13 +428,14 @@ public final class ReplicationNode implements BlockGroups {
     private void sendHeartbeat() {
         Set<NodeId> nodes = environment.metadata().state().nodes().keySet();
         Sides sides = sides();
+        dataLinks.probe();
         LeaseMessage.Heartbeat heartbeat =
                 new LeaseMessage.Heartbeat(
                         environment.clock().nanos(),
                         environment.isIsolated(),
                         environment.handOvers().isAt(ShutdownStage.ANNOUNCED),
                         environment.handOvers().isAt(ShutdownStage.LEAVING_GROUPS),
-                        links.update(nodes, sides));
+                        links.update(nodes, sides, dataLinks.broken()));
         for (NodeId node : nodes) {
             if (!node.equals(environment.self().node())) {
                 environment.transport().send(Lane.LIVENESS, node, heartbeat);
@@ -477,6 +487,7 @@ public final class ReplicationNode implements BlockGroups {
                 case LeaseMessage.Position position -> onPosition(from, position);
                 case LeaseMessage.Working report ->
                         environment.tieBreak().onReport(from.node(), report);
+                case LeaseMessage.SilentData report -> dataLinks.onReport(from.node(), report);
                 case LeaseMessage.FullDevices(var full) -> leases.onFullDevices(from, full);
                 case LeaseMessage.LowDevices(var low) -> leases.onLowDevices(from, low);
                 case LeaseMessage.HeartbeatReply answer -> {
@@ -488,6 +499,7 @@ public final class ReplicationNode implements BlockGroups {
 
         private void onHeartbeat(ProcessId from, LeaseMessage.Heartbeat heartbeat) {
             links.onHeartbeat(from.node(), heartbeat.unreachable());
+            dataLinks.onHeartbeat(from.node(), heartbeat.isolated());
             int freePercent = devices.freePercent();
             PeerTransport transport = environment.transport();
             if (freePercent == 0 && environment.metadata().state().versions().active() >= 3) {
@@ -498,7 +510,12 @@ public final class ReplicationNode implements BlockGroups {
             if (!low.isEmpty() && environment.metadata().state().versions().active() >= 4) {
                 transport.send(Lane.LIVENESS, from.node(), new LeaseMessage.LowDevices(low));
             }
-            leases.onHeartbeat(from, heartbeat, newestConfigIndex(), freePercent)
+            leases.onHeartbeat(
+                            from,
+                            heartbeat,
+                            newestConfigIndex(),
+                            freePercent,
+                            dataLinks.deniesLease(from.node()))
                     .ifPresent(answer -> transport.send(Lane.LIVENESS, from.node(), answer));
         }
 

@@ -2,6 +2,7 @@ package io.ashlar.replication.transport;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.transport.frames.FrameReader;
 import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
@@ -39,6 +40,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
     private TransportTls.@Nullable Session tls;
     private boolean ended;
     private int silentTicks;
+    private boolean hasCarriedFullSize;
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
@@ -105,6 +107,14 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
     /** Handles a keepalive, which shows that the peer's event loop is running. */
     abstract void onBeat();
 
+    /** Called after each read from the socket. */
+    void onRead() {}
+
+    /** Whether a frame at least as large as a full-size probe has arrived. */
+    final boolean hasCarriedFullSize() {
+        return hasCarriedFullSize;
+    }
+
     /** Called once, when the connection closes. */
     abstract void onEnd(String reason);
 
@@ -155,6 +165,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
         }
         if (isEstablished()) {
             silentTicks = 0;
+            onRead();
         }
     }
 
@@ -168,6 +179,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
 
     @Override
     public final void onCheckedFrame(int version, int type, ByteBuf body) {
+        hasCarriedFullSize |= body.readableBytes() >= PeerTransport.PROBE_BYTES;
         if (type == PeerFrame.BEAT) {
             onBeat();
         } else {

@@ -11,6 +11,7 @@ import io.ashlar.replication.transport.frames.LinkSignal;
 import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import java.net.InetSocketAddress;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ final class InboundConnection extends FrameDecoder {
     private TransportLane lane;
     private @Nullable ProcessId peer;
     private final InboundUpgrade upgrade = new InboundUpgrade(this);
+    private InboundStreams.@Nullable Arrivals arrivals;
     private boolean moving;
     private boolean confirmed;
     private boolean isPaused;
@@ -115,6 +117,8 @@ final class InboundConnection extends FrameDecoder {
         String refusal = lane.accept(this, version, hello);
         if (refusal.isEmpty()) {
             peer = hello.from();
+            arrivals = lane.inbound().arrivals(hello.from().node());
+            arrivals.onHandshake((InetSocketAddress) channel().localAddress());
             LOG.info("{} stream {} from {} established", lane.lane(), hello.stream(), hello.from());
             sendFrame(
                     new HelloAck(lane.settings().self(), PeerFrame.VERSION_MAX)
@@ -124,6 +128,13 @@ final class InboundConnection extends FrameDecoder {
             endAfter(
                     new HelloRefused(refusal).frame(channel().alloc()),
                     "refused " + hello.from() + ": " + refusal);
+        }
+    }
+
+    @Override
+    void onRead() {
+        if (arrivals != null && hasCarriedFullSize()) {
+            arrivals.onData(lane.nowNanos());
         }
     }
 
@@ -151,6 +162,7 @@ final class InboundConnection extends FrameDecoder {
         if (isEnded()) {
             return;
         }
+        onRead(); // backpressure is no silence of the peer
         if (lane.settings().isOverloaded().getAsBoolean()) {
             lane.shard().schedule(HELD_NANOS, this::resumeIfNotOverloaded);
         } else {

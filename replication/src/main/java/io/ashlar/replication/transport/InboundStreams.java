@@ -2,9 +2,13 @@ package io.ashlar.replication.transport;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.replication.PeerTransport.Reception;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +23,32 @@ final class InboundStreams {
      */
     private static final int INCARNATIONS_MAX = 16;
 
+    /** When data from a node last arrived. Written by the loop, read by any thread. */
+    static final class Arrivals {
+        private static final long NEVER = Long.MIN_VALUE;
+
+        private volatile long lastNanos = NEVER;
+        private volatile boolean hasHandshake;
+        private volatile @Nullable InetSocketAddress localAddress;
+
+        void onHandshake(InetSocketAddress local) {
+            localAddress = local;
+            hasHandshake = true;
+        }
+
+        void onData(long nowNanos) {
+            lastNanos = nowNanos;
+            if (hasHandshake) {
+                hasHandshake = false;
+            }
+        }
+
+        private Reception reception(long nowNanos) {
+            long last = lastNanos;
+            return new Reception(last == NEVER ? Long.MAX_VALUE : nowNanos - last, hasHandshake);
+        }
+    }
+
     private static final class Node {
         private @Nullable InboundConnection current;
         private long currentIncarnation;
@@ -26,6 +56,22 @@ final class InboundStreams {
     }
 
     private final Map<NodeId, Node> nodes = new HashMap<>();
+    private final Map<NodeId, Arrivals> arrivals = new ConcurrentHashMap<>();
+
+    Arrivals arrivals(NodeId from) {
+        return arrivals.computeIfAbsent(from, _ -> new Arrivals());
+    }
+
+    /** Where the node's last stream arrived. Thread-safe. */
+    Optional<InetSocketAddress> localAddress(NodeId from) {
+        return Optional.ofNullable(arrivals.get(from)).map(known -> known.localAddress);
+    }
+
+    /** Thread-safe. */
+    Reception reception(NodeId from, long nowNanos) {
+        Arrivals known = arrivals.get(from);
+        return known == null ? Reception.NOTHING : known.reception(nowNanos);
+    }
 
     /**
      * Makes a stream its node's current one. Returns "" on success, or the reason for rejecting it.

@@ -2,6 +2,7 @@ package io.ashlar.replication.transport;
 
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.transport.frames.Hello;
 import io.ashlar.replication.transport.frames.HelloAck;
@@ -41,6 +42,7 @@ final class OutgoingConnection extends FrameDecoder {
     private ArrayDeque<ByteBuf> batch = new ArrayDeque<>();
     private final OutgoingUpgrade upgrade;
     private boolean draining;
+    private boolean hasProbed;
     private boolean hasUserTimeout = true;
 
     OutgoingConnection(OutgoingStream stream, Hello hello) {
@@ -89,6 +91,9 @@ final class OutgoingConnection extends FrameDecoder {
             SendQueue opened = stream.newQueue();
             queue = opened;
             stream.onEstablished(this, accepting, ack.versionMax(), opened);
+            if (stream.isProbed()) {
+                probe(true);
+            }
             // Notifies the peer immediately that this stream can carry replies
             // (InboundConnection#onBeat).
             sendFrame(PeerFrame.beat(channel().alloc()));
@@ -110,6 +115,20 @@ final class OutgoingConnection extends FrameDecoder {
         if (isEstablished() && !isEnded()) {
             upgrade.onTick(wasHeard);
             updateUserTimeout();
+        }
+    }
+
+    /**
+     * Probes use the socket also beside UCX, which detects its own failures. A full socket needs
+     * none: its data shows whether the link delivers.
+     */
+    void probe(boolean isFullSize) {
+        if (!isEnded() && (tcp().isWritable() || !hasProbed)) {
+            sendFrame(
+                    PeerFrame.beat(
+                            channel().alloc(),
+                            isFullSize || !hasProbed ? PeerTransport.PROBE_BYTES : 0));
+            hasProbed = true;
         }
     }
 

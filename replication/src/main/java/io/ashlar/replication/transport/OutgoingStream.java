@@ -40,6 +40,8 @@ final class OutgoingStream {
     /** The established stream, or null. Written by the loop. */
     private volatile @Nullable Established established;
 
+    private volatile boolean isProbed;
+
     private @Nullable OutgoingConnection connection;
     private Shard.@Nullable Cancellable retry;
     private boolean closed;
@@ -81,6 +83,19 @@ final class OutgoingStream {
                 yield false;
             }
         };
+    }
+
+    /** See {@link io.ashlar.replication.PeerTransport#probe}. Thread-safe. */
+    void probe(boolean isFullSize) {
+        isProbed = true;
+        Established now = established;
+        if (now != null) {
+            runOnLoop(() -> now.connection.probe(isFullSize));
+        }
+    }
+
+    boolean isProbed() {
+        return isProbed;
     }
 
     /** Returns the established stream's queue, or null. Thread-safe. */

@@ -367,6 +367,32 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
         return queue == null ? 0 : queue.backlogNanos();
     }
 
+    @Override
+    public void probe(NodeId to, boolean isFullSize) {
+        Started parts = started;
+        OutgoingStream stream = parts == null ? null : stream(parts, Lane.DATA, to);
+        if (stream != null) {
+            stream.probe(isFullSize);
+        }
+    }
+
+    @Override
+    public Reception reception(NodeId from) {
+        Started parts = started;
+        if (parts == null) {
+            return Reception.NOTHING;
+        }
+        TransportLane lane = parts.data.get(homeOf(from));
+        return lane.inbound().reception(from, lane.nowNanos());
+    }
+
+    /** The address at which a node's data last arrived, or else the data lane's listen address. */
+    public InetSocketAddress localAddress(NodeId from) {
+        return Optional.ofNullable(started)
+                .flatMap(parts -> parts.data.get(homeOf(from)).inbound().localAddress(from))
+                .orElseGet(() -> address(Lane.DATA));
+    }
+
     private @Nullable SendQueue dataQueue(NodeId to) {
         Started parts = started;
         OutgoingStream stream = parts == null ? null : stream(parts, Lane.DATA, to);

@@ -314,6 +314,15 @@ final class TransportLane {
         return outgoing.get(to);
     }
 
+    InboundStreams inbound() {
+        return inbound;
+    }
+
+    /** Thread-safe. */
+    long nowNanos() {
+        return loop.ticker().nanoTime();
+    }
+
     long nextStream() {
         return ++lastStream;
     }

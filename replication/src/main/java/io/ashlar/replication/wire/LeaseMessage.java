@@ -15,7 +15,7 @@ import java.util.List;
 /** A lease message between two processes, on the liveness lane. */
 public sealed interface LeaseMessage extends PeerMessage {
     int FIRST_TYPE = 0x0201;
-    int LAST_TYPE = 0x0206;
+    int LAST_TYPE = 0x0207;
 
     /**
      * A heartbeat, which requests a reply.
@@ -203,6 +203,36 @@ public sealed interface LeaseMessage extends PeerMessage {
         }
     }
 
+    /**
+     * The nodes whose heartbeats reach the sender while their data lane is silent. Sent when they
+     * change, and with each heartbeat while there are any.
+     */
+    record SilentData(List<NodeId> nodes) implements LeaseMessage {
+        /** The format version from which nodes probe the data lane. */
+        public static final int FORMAT = 4;
+
+        static final int TYPE = 0x0207;
+
+        public SilentData {
+            nodes = List.copyOf(nodes);
+        }
+
+        @Override
+        public int type() {
+            return TYPE;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(FORMAT).wire();
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            writeNodes(out, nodes);
+        }
+    }
+
     private static void writeNodes(ByteBuf out, List<NodeId> nodes) {
         out.writeInt(nodes.size());
         nodes.forEach(node -> out.writeShort(node.value()));
@@ -245,6 +275,7 @@ public sealed interface LeaseMessage extends PeerMessage {
                             new Timeline.Segment(
                                     Wire.readLong(in), Wire.readLong(in), Wire.readLong(in)),
                             Wire.readLong(in));
+            case SilentData.TYPE -> new SilentData(readNodes(in));
             case Working.TYPE -> new Working(readNodes(in));
             case FullDevices.TYPE -> new FullDevices(readDevices(in));
             case LowDevices.TYPE -> new LowDevices(readDevices(in));

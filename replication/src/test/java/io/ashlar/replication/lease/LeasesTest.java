@@ -66,7 +66,11 @@ class LeasesTest {
     void petitionsOnlyAfterTheGraceAndThenStaysSilent() {
         assertThat(
                         leases.onHeartbeat(
-                                other, new Heartbeat(1, false, false, false, List.of()), 5, 50))
+                                other,
+                                new Heartbeat(1, false, false, false, List.of()),
+                                5,
+                                50,
+                                false))
                 .isPresent();
         now += TIMERS.graceNanos();
         assertThat(leases.beginTakeover(other, 0)).isFalse();
@@ -74,12 +78,20 @@ class LeasesTest {
         assertThat(leases.beginTakeover(other, 0)).isTrue();
         assertThat(
                         leases.onHeartbeat(
-                                other, new Heartbeat(2, false, false, false, List.of()), 5, 50))
+                                other,
+                                new Heartbeat(2, false, false, false, List.of()),
+                                5,
+                                50,
+                                false))
                 .isEmpty();
         leases.takeoverDecided(other);
         assertThat(
                         leases.onHeartbeat(
-                                other, new Heartbeat(3, false, false, false, List.of()), 5, 50))
+                                other,
+                                new Heartbeat(3, false, false, false, List.of()),
+                                5,
+                                50,
+                                false))
                 .isPresent();
     }
 
@@ -96,7 +108,11 @@ class LeasesTest {
     void aNewConfigurationGivesNoNewGraceToWhoIsSilent() {
         assertThat(
                         leases.onHeartbeat(
-                                other, new Heartbeat(1, false, false, false, List.of()), 5, 50))
+                                other,
+                                new Heartbeat(1, false, false, false, List.of()),
+                                5,
+                                50,
+                                false))
                 .isPresent();
         now += TIMERS.graceNanos() + 1;
         assertThat(leases.beginTakeover(other, now)).isTrue();
@@ -119,7 +135,7 @@ class LeasesTest {
         assertThat(leases.areFresh(others, 5)).isFalse();
         leases.onAnswer(other, new HeartbeatReply(4, now, 5, 50));
         assertThat(leases.areFresh(others, 5)).isFalse();
-        leases.onHeartbeat(other, new Heartbeat(1, false, false, false, List.of()), 5, 50);
+        leases.onHeartbeat(other, new Heartbeat(1, false, false, false, List.of()), 5, 50, false);
         assertThat(leases.areFresh(others, 5)).isTrue();
         assertThat(leases.areFresh(others, 4)).isFalse();
         now += TIMERS.leaseNanos() / 2 + 1;

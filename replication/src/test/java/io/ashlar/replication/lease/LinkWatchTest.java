@@ -35,7 +35,7 @@ class LinkWatchTest {
         for (long end = now + seconds * SECOND; now < end; now += TIMERS.heartbeatNanos()) {
             for (NodeId from : NODES) {
                 if (!down.contains(from)) {
-                    List<NodeId> unheard = watches.get(from).update(NODES, Sides.NONE);
+                    List<NodeId> unheard = watches.get(from).update(NODES, Sides.NONE, List.of());
                     for (NodeId to : NODES) {
                         if (!to.equals(from) && !cuts.contains(new Link(from, to))) {
                             watches.get(to).onHeartbeat(from, unheard);

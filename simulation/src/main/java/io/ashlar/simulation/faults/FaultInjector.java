@@ -1,6 +1,8 @@
 package io.ashlar.simulation.faults;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.replication.PeerTransport.Lane;
+import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
@@ -142,6 +144,18 @@ public final class FaultInjector {
                 });
     }
 
+    private void breakLane(NodeId node, NodeId other) {
+        SimNetwork network = target.network();
+        Lane lane = random.chance(0.7) ? Lane.DATA : Lane.LIVENESS;
+        switch (random.nextInt(4)) {
+            case 0 -> network.blockLane(lane, node);
+            case 1 -> network.blockLane(lane, node, other);
+            case 2 -> network.lowerMtu(node);
+            default -> network.lowerMtu(node, other);
+        }
+        later(network::healLanes);
+    }
+
     NodeId other(NodeId node) {
         List<NodeId> others = new ArrayList<>(target.nodes());
         others.remove(node);
@@ -209,6 +223,7 @@ public final class FaultInjector {
                 cutBoth(node, other);
                 later(() -> healBoth(node, other));
             }
+            case BREAK_LANE -> breakLane(node, other);
             case DEAFEN -> {
                 target.network().deafen(node);
                 later(() -> target.network().endDeafness(node));

@@ -118,7 +118,9 @@ public enum FaultKind {
     /** A pool gets another number of replicas, and another minimum. Needs the control loop. */
     CHANGE_REPLICAS(Frequency.ON_REQUEST),
     /** Nodes of an older build restart with the current one. */
-    UPGRADE_NODE(Frequency.ON_REQUEST);
+    UPGRADE_NODE(Frequency.ON_REQUEST),
+    /** One lane is blocked, or large messages are lost, at a node or on one link. */
+    BREAK_LANE(Frequency.ON_REQUEST);
 
     /** How many of the runs enable a kind. */
     enum Frequency {

@@ -78,6 +78,7 @@ public final class Mutants {
         tests.put(PgRules.Rule.DEAF_IS_SILENT, "DeafNodeTest");
         tests.put(PgRules.Rule.DEAF_JUDGES_NOBODY, "DeafNodeTest");
         tests.put(PgRules.Rule.TIE_BREAK, "LayoutsTest");
+        tests.put(PgRules.Rule.PROBE_DATA, "BrokenDataLaneTest");
         tests.put(PgRules.Rule.KEEP_NEWER, "RollbackTest");
         tests.put(PgRules.Rule.KEEP_AWAITS_VIEW, "RollbackTest");
         tests.put(PgRules.Rule.STORE_COMMIT_POINT, "RollbackTest");

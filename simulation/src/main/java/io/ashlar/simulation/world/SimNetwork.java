@@ -276,14 +276,16 @@ public final class SimNetwork {
         return !blockedLanes.isEmpty() && blockedLanes.contains(new LaneLink(lane, from, to));
     }
 
+    boolean hasSmallMtu(NodeId from, NodeId to) {
+        return !smallMtus.isEmpty() && smallMtus.contains(new Link(from, to));
+    }
+
     /** Whether a blocked lane or a smaller MTU stops this message; null stands for a small one. */
     boolean stops(SimStream stream, @Nullable PeerMessage message) {
         if (isBlocked(stream.lane(), stream.from(), stream.to())) {
             return true;
         }
-        if (message == null
-                || smallMtus.isEmpty()
-                || !smallMtus.contains(new Link(stream.from(), stream.to()))) {
+        if (message == null || !hasSmallMtu(stream.from(), stream.to())) {
             return false;
         }
         ByteBuf body = Unpooled.buffer();

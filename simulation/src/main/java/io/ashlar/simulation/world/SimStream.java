@@ -33,6 +33,11 @@ final class SimStream {
     private boolean broken;
     private boolean closed;
 
+    /** Whether a full-size probe has been sent, and whether one is waiting for a larger MTU. */
+    private boolean isProbed;
+
+    private boolean hasStuckProbe;
+
     /** Whether the timeout for a message that does not pass is running. */
     private boolean isTimingOut;
 
@@ -89,7 +94,7 @@ final class SimStream {
     /** Whether its lane is blocked, or its next message is too large for the link. */
     boolean isStopped() {
         Envelope head = inFlight.peek();
-        return network.stops(this, head == null ? null : head.message);
+        return hasStuckProbe || network.stops(this, head == null ? null : head.message);
     }
 
     /** Discards all undelivered messages, including those that have arrived. */
@@ -110,6 +115,31 @@ final class SimStream {
         post(message);
     }
 
+    /**
+     * A probe takes no time and no random number, so probing leaves runs without such faults as
+     * they are.
+     */
+    void probe(boolean isFullSize) {
+        if (broken || closed) {
+            return;
+        }
+        hasStuckProbe |= (isFullSize || !isProbed) && network.hasSmallMtu(from(), to());
+        isProbed = true;
+        if (isStopped()) {
+            startTimeout();
+        } else if (network.delivers(from(), to())
+                && network.stalledUntil(from(), to()) <= network.world().nowNanos()) {
+            receiver.onProbe(from());
+        }
+    }
+
+    private void startTimeout() {
+        if (!isTimingOut) {
+            isTimingOut = true;
+            network.breakIfStillBlocked(this);
+        }
+    }
+
     private void post(@Nullable PeerMessage message) {
         if (broken) {
             return; // into the socket's buffer, and lost with it
@@ -125,6 +155,7 @@ final class SimStream {
     /** Resends the messages in flight after a partition has healed. */
     void retransmit() {
         isTimingOut = false;
+        hasStuckProbe &= network.hasSmallMtu(from(), to());
         long now = network.world().nowNanos();
         for (Envelope envelope : inFlight) {
             if (envelope.arrivesAtNanos <= now) {
@@ -148,9 +179,8 @@ final class SimStream {
         if (isStopped()) {
             if (broken) {
                 inFlight.clear();
-            } else if (!isTimingOut) {
-                isTimingOut = true;
-                network.breakIfStillBlocked(this);
+            } else {
+                startTimeout();
             }
             return;
         }

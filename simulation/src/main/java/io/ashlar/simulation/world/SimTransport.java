@@ -14,8 +14,10 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The {@link PeerTransport} of one simulated process. */
@@ -33,6 +35,9 @@ public final class SimTransport implements PeerTransport {
     private final Map<Lane, Map<NodeId, SimStream>> outgoing = new EnumMap<>(Lane.class);
     private final Map<PeerLane, SimStream> incoming = new java.util.HashMap<>();
     private final Map<Lane, Map<NodeId, Long>> attempts = new EnumMap<>(Lane.class);
+    private final Set<NodeId> probed = new HashSet<>();
+    private final Map<NodeId, Long> probeArrivalNanos = new TreeMap<>();
+    private final Set<NodeId> handshakesSinceProbe = new HashSet<>();
     private long lastNumber;
     private long sentCount;
     private boolean started;
@@ -81,6 +86,28 @@ public final class SimTransport implements PeerTransport {
     @Override
     public long backlogNanos(NodeId to) {
         return backlogNanos;
+    }
+
+    @Override
+    public void probe(NodeId to, boolean isFullSize) {
+        probed.add(to);
+        SimStream stream = outgoing(Lane.DATA).get(to);
+        if (stream != null) {
+            stream.probe(isFullSize);
+        }
+    }
+
+    void onProbe(NodeId from) {
+        probeArrivalNanos.put(from, network.world().nowNanos());
+        handshakesSinceProbe.remove(from);
+    }
+
+    @Override
+    public Reception reception(NodeId from) {
+        Long arrival = probeArrivalNanos.get(from);
+        return new Reception(
+                arrival == null ? Long.MAX_VALUE : network.world().nowNanos() - arrival,
+                handshakesSinceProbe.contains(from));
     }
 
     @Override
@@ -169,6 +196,9 @@ public final class SimTransport implements PeerTransport {
             }
         }
         target.incoming.put(key, stream);
+        if (stream.lane() == Lane.DATA) {
+            target.handshakesSinceProbe.add(self().node());
+        }
         network.world().after(network.delay(), () -> shard.execute(() -> established(stream)));
     }
 
@@ -191,6 +221,9 @@ public final class SimTransport implements PeerTransport {
                         "net: stream %s -> %s %s #%d stands",
                         self(), stream.toProcess(), lane, stream.number());
         stream.confirm();
+        if (lane == Lane.DATA && probed.contains(peer)) {
+            stream.probe(true);
+        }
         for (MessageFamily family : families(lane)) {
             family.connected(stream.toProcess().id());
         }

@@ -198,6 +198,7 @@ final class Members {
                     environment.leases().isUnresponsive(member.process, leaseNanos)
                             && (environment.leases().hasAnswered(member.process)
                                     || now - member.sinceNanos > leaseNanos);
+            silent |= environment.dataLinks().isLost(member.process.node());
             boolean hangs = member.hangDetector.isHung();
             if (member.failed
                     || (mayGo && environment.leases().wantsOut(member.process))

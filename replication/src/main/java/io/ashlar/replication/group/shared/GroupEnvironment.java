@@ -19,6 +19,7 @@ import io.ashlar.replication.ReplicationCounters;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.replication.VolumeCiphers;
 import io.ashlar.replication.latency.Slowness;
+import io.ashlar.replication.lease.DataLinks;
 import io.ashlar.replication.lease.Leases;
 import io.ashlar.replication.lease.TieBreak;
 import java.util.function.Consumer;
@@ -52,6 +53,7 @@ public record GroupEnvironment(
         VolumeCiphers ciphers,
         Leases leases,
         TieBreak tieBreak,
+        DataLinks dataLinks,
         Supplier<Slowness> slowness,
         ReplicationCounters counters,
         HandOvers handOvers,
@@ -76,7 +78,8 @@ public record GroupEnvironment(
 
     /**
      * Whether this process is isolated (see {@link Isolation}): fewer than a majority of the voters
-     * have answered a heartbeat sent within the lease time, or it has lost a {@link TieBreak}.
+     * have answered a heartbeat sent within the lease time, it has lost a {@link TieBreak}, or its
+     * {@link DataLinks} are cut off.
      */
     public boolean isIsolated() {
         return isIsolated(timers().leaseNanos());
@@ -87,7 +90,8 @@ public record GroupEnvironment(
                         metadata,
                         self.node(),
                         process -> !leases.isUnresponsive(process, silenceNanos))
-                || (rules.has(Rule.TIE_BREAK) && tieBreak.defers(silenceNanos));
+                || (rules.has(Rule.TIE_BREAK) && tieBreak.defers(silenceNanos))
+                || dataLinks.isCutOff();
     }
 
     /**

@@ -79,7 +79,16 @@ public final class PeerFrame {
 
     /** Creates a keepalive frame, which the caller owns. */
     public static ByteBuf beat(ByteBufAllocator allocator) {
-        ByteBuf frame = allocator.directBuffer(HEADER_BYTES).writerIndex(HEADER_BYTES);
+        return beat(allocator, 0);
+    }
+
+    /** A keepalive with a body of zeros, which every version ignores. */
+    public static ByteBuf beat(ByteBufAllocator allocator, int paddingBytes) {
+        ByteBuf frame =
+                allocator
+                        .directBuffer(HEADER_BYTES + paddingBytes)
+                        .writerIndex(HEADER_BYTES)
+                        .writeZero(paddingBytes);
         seal(frame, BEAT);
         return frame;
     }
