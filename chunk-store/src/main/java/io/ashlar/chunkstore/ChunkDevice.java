@@ -59,6 +59,13 @@ public interface ChunkDevice extends AutoCloseable {
     /** Queues a durable write that changes nothing, so that an idle device can be sampled. */
     void probe();
 
+    /**
+     * Returns for how long the device's writes, or a read, have waited for the disk without any
+     * progress; 0 if nothing waits. Time in the queue of a busy device does not count. Never
+     * blocks.
+     */
+    long stalledNanos();
+
     /** Returns the read queue's statistics. */
     default QueueActivity reads() {
         return QueueActivity.NONE;

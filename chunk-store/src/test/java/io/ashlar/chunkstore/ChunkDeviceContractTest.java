@@ -25,6 +25,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +86,47 @@ class ChunkDeviceContractTest {
         writeDurably(new StoreOp.Committed(TestDevice.PG, 1));
         writeDurably(new StoreOp.Committed(TestDevice.PG, 2));
         assertThat(sampled).hasValue(1);
+    }
+
+    /** Protects the detection of hung devices. A callback that blocks stands in for the disk. */
+    @Test
+    void aStuckReadOrWriteIsAStallUntilItCompletes() {
+        writeDurably(append(1, range(0, 1), blocks(1, 1)));
+        assertStallsWhileStuck(block ->
+                device.device.read(TestDevice.PG, range(0, 1), Runnable::run, _ -> block.run()));
+        assertStallsWhileStuck(block ->
+                device.device.write(
+                        List.of(append(2, range(0, 1), blocks(1, 2))),
+                        Runnable::run,
+                        _ -> block.run()));
+    }
+
+    private void assertStallsWhileStuck(Consumer<Runnable> submit) {
+        awaitStall(nanos -> nanos == 0);
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        CompletableFuture<Boolean> stuck = new CompletableFuture<>();
+        submit.accept(() -> {
+            stuck.complete(true);
+            released.join();
+        });
+        try {
+            TestDevice.await(stuck);
+            awaitStall(nanos -> nanos > 20_000_000);
+            device.readOk(range(0, 1));
+            assertThat(device.device.stalledNanos())
+                    .as("after another read")
+                    .isGreaterThan(20_000_000);
+        } finally {
+            released.complete(true);
+        }
+        awaitStall(nanos -> nanos == 0);
+    }
+
+    private void awaitStall(LongPredicate isExpected) {
+        for (int i = 0; !isExpected.test(device.device.stalledNanos()); i++) {
+            assertThat(i).as("polls").isLessThan(10_000);
+            LockSupport.parkNanos(1_000_000);
+        }
     }
 
     /** Protects who asks why a device is slow from queues that tell of nothing, or count twice. */

@@ -1,85 +1,194 @@
 package io.ashlar.simulation;
 
+import static io.ashlar.simulation.world.SimWorld.MILLI;
+import static io.ashlar.simulation.world.SimWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.chunkstore.Blocks;
-import io.ashlar.common.ChunkId;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Sizes;
-import io.ashlar.common.data.Payload;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.PgConfig;
-import io.ashlar.replication.PgReply;
-import io.ashlar.replication.PgRequest;
-import io.ashlar.replication.PgRules;
-import io.ashlar.simulation.workload.CloneWorkload;
+import io.ashlar.replication.SlowComponent;
+import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.world.SimDisk;
-import io.ashlar.simulation.world.SimWorld;
-import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A disk that hangs and reports no error: its node is heard, and stores nothing. */
+/** A disk that hangs and reports no error (docs/protocol.md, "Hung devices"). */
 final class HungDiskTest {
-    private static final long SEED = 62;
-    private static final long HANGS = 120 * SimWorld.SECOND;
-    private static final long PATIENCE = 20 * SimWorld.SECOND;
+    private static final long HANGS = 40 * SECOND;
+    private static final long SSD_PAUSE_MAX = 2 * SECOND;
+    private static final long HDD_PAUSE_MAX = 6 * SECOND;
 
-    @Test
-    @Tag("long")
-    void hostsDoNotWaitForASecondarysDisk() {
-        // Protects everybody who writes to a group from one disk of three.
-        write(false);
+    private SteadyLoad load;
+    private SimulatedCluster cluster;
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, false", "3, false", "1, true", "2, true"})
+    void hostsDoNotWaitForAHungSsd(int node, boolean onlyReads) {
+        // Protects hosts from a disk under primaries and secondaries, also those that serve reads.
+        start(3, 2);
+        NodeId sick = new NodeId(node);
+        if (onlyReads) {
+            cluster.hangDiskReads(sick, HANGS);
+        } else {
+            cluster.hangDisk(sick, HANGS);
+        }
+        assertThat(load.longestWaitIn(8 * SECOND)).isLessThan(SSD_PAUSE_MAX);
+        assertThat(groups()).noneMatch(group -> group.members().containsKey(sick));
+        assertThat(hungAsSeenBy(node % 3 + 1)).containsExactly(disk(node).id());
+
+        load.stop();
+        long index = cluster.newest().index();
+        cluster.world().runFor(HANGS - 9 * SECOND);
+        assertThat(cluster.newest().index()).as("changes while it hangs").isEqualTo(index);
+        assertThat(cluster.world().runUntil(this::isWhole, 15 * SECOND)).isTrue();
+        assertThat(hungAsSeenBy(node % 3 + 1)).isEmpty();
+        assertThat(disk(node).hasFailed()).isFalse();
     }
 
     @Test
-    @Tag("long")
-    void hostsDoNotWaitForThePrimarysDisk() {
-        // The same where nobody can take the lead from it by itself.
-        write(true);
+    void anHddHasMoreTime() {
+        // Protects redundancy from a hard disk that retries a sector.
+        start(3, 2);
+        disk(2).appearAs(DeviceClass.HDD);
+        long index = cluster.newest().index();
+        disk(2).hang(4 * SECOND);
+        cluster.world().runFor(5 * SECOND);
+        assertThat(cluster.newest().index()).isEqualTo(index);
+
+        disk(2).hang(HANGS);
+        assertThat(load.longestWaitIn(8 * SECOND)).isLessThan(HDD_PAUSE_MAX);
     }
 
-    private static void write(boolean isPrimary) {
-        Options options = Options.random(SEED).on(3, 3, 1, 1).withPowerCut(false);
-        SimulatedCluster cluster =
-                new SimulatedCluster(
-                        SEED,
-                        options,
-                        new ReplicationProgram(PgRules.ALL, ReplicationProgram.settings(SEED)),
-                        false);
-        SimWorld world = cluster.world();
-        world.runFor(SimWorld.SECOND);
-        PgConfig group = cluster.log().newest().placementGroups().values().iterator().next();
-        NodeId sick =
-                group.members().keySet().stream()
-                        .filter(node -> node.equals(group.primary()) == isPrimary)
-                        .findFirst()
-                        .orElseThrow();
-        cluster.simNode(sick).disks().forEach(disk -> disk.hang(HANGS));
-        CloneWorkload.Tools tools = Objects.requireNonNull(cluster.tools());
-        AtomicReference<PgReply> reply = new AtomicReference<>();
-        byte[] bytes = new byte[Sizes.BLOCK_BYTES];
-        Arrays.fill(bytes, (byte) 7);
-        Payload data = Payload.of(bytes);
-        ChunkId chunk = new ChunkId(cluster.volumes().getFirst(), ChunkId.FIRST_LAYER, 0);
-        long epoch = cluster.log().newest().volumes().get(chunk.volume()).accessEpoch();
-        tools.groups()
-                .submit(
-                        new PgRequest.Write(
-                                group.id(),
-                                epoch,
-                                chunk,
-                                0,
-                                data,
-                                Blocks.checksummed(data).checksums()),
-                        tools.shard(),
-                        reply::set);
-        assertThat(world.runUntil(() -> reply.get() != null, PATIENCE)).isTrue();
-        assertThat(reply.get()).isInstanceOf(PgReply.Done.class);
-        world.runFor(HANGS);
-        cluster.healAllFaults();
-        cluster.convergence().await(HANGS);
-        assertThat(cluster.simNode(sick).disks()).noneMatch(SimDisk::hasFailed);
+    @Test
+    void aNewPrimaryDoesNotWaitForItsOwnDisk() {
+        // Protects a reconcile, whose reads may be the first to find that a disk hangs.
+        start(3, 1);
+        load.onlyWrite();
+        cluster.world().runFor(SECOND);
+        disk(2).hangReads(HANGS);
+        disk(1).hang(HANGS);
+        assertThat(load.longestWaitIn(8 * SECOND)).isLessThan(3 * SECOND);
+    }
+
+    @Test
+    void hostsDoNotWaitForALearnersDisk() {
+        // Protects hosts from a learner that commits wait for, and that would join again and again.
+        start(3, 2);
+        disk(3).hang(2 * SECOND);
+        cluster.world().runFor(3 * SECOND);
+        assertThat(
+                        cluster.world()
+                                .runUntil(
+                                        () ->
+                                                groups().stream()
+                                                        .anyMatch(group ->
+                                                                group.members().size() == 3),
+                                        HANGS))
+                .isTrue();
+        disk(3).hang(HANGS);
+        assertThat(load.longestWaitIn(8 * SECOND)).isLessThan(SSD_PAUSE_MAX);
+        assertThat(load.longestWaitIn(8 * SECOND)).isLessThan(100 * MILLI);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noMemberIsRemovedIfAllDisksHang(boolean onlyReads) {
+        // Protects redundancy from a stall of storage that all nodes share.
+        start(3, 2);
+        for (NodeId node : cluster.nodes()) {
+            if (onlyReads) {
+                cluster.hangDiskReads(node, 15 * SECOND);
+            } else {
+                cluster.hangDisk(node, 15 * SECOND + node.value() * 50 * MILLI);
+            }
+        }
+        assertThat(cluster.world().runUntil(() -> !isWhole(), 18 * SECOND)).isFalse();
+        assertThat(load.longestWaitIn(SECOND)).isLessThan(100 * MILLI);
+    }
+
+    @Test
+    void aMemberThatThePoolNeedsOnlyGivesUpItsPrimaryRoles() {
+        // Protects writes, which a group below its minimum refuses.
+        start(3, 3);
+        cluster.hangDiskReads(new NodeId(2), HANGS);
+        assertThat(load.longestWaitIn(15 * SECOND)).isLessThan(SSD_PAUSE_MAX);
+        assertThat(isWhole()).isTrue();
+        assertThat(groups()).noneMatch(group -> group.primary().value() == 2);
+    }
+
+    @Test
+    void aDiskThatStoresNothingIsRemovedLaterEvenIfThePoolNeedsIt() {
+        // Protects reads and the rebuild, which would wait forever.
+        start(3, 3);
+        NodeId sick = new NodeId(2);
+        cluster.hangDisk(sick, HANGS);
+        assertThat(cluster.world().runUntil(() -> !isWhole(), 9 * SECOND)).isFalse();
+        cluster.world().runFor(4 * SECOND);
+        assertThat(groups()).noneMatch(group -> group.members().containsKey(sick));
+    }
+
+    @Test
+    void aBusyDiskIsNotHung() {
+        // Protects an overloaded cluster from losing replicas too.
+        start(3, 2);
+        disk(2).slowDown(700 * MILLI);
+        assertThat(cluster.world().runUntil(() -> !isWhole(), 8 * SECOND)).isFalse();
+    }
+
+    @Test
+    void aPauseOfTheProcessIsNoHang() {
+        // Protects a node from staying out of its groups after it has resumed.
+        start(3, 2);
+        disk(2).hang(400 * MILLI);
+        cluster.world().runFor(200 * MILLI);
+        cluster.pause(new NodeId(2));
+        cluster.world().runFor(5 * SECOND);
+        cluster.resume(new NodeId(2));
+        assertThat(cluster.world().runUntil(() -> !hungAsSeenBy(2).isEmpty(), 2 * SECOND))
+                .isFalse();
+    }
+
+    @Test
+    void aDiskThatKeepsHangingStaysOutForLonger() {
+        // Protects hosts from a pause every few seconds.
+        start(3, 2);
+        int pauses = 0;
+        for (int i = 0; i < 12; i++) {
+            disk(2).hang(2 * SECOND);
+            pauses += load.longestWaitIn(5 * SECOND) > 500 * MILLI ? 1 : 0;
+        }
+        assertThat(pauses).isBetween(2, 4);
+    }
+
+    private void start(int replicas, int inSyncMin) {
+        load = new SteadyLoad(62, new Options.Cluster(3, 1, replicas, inSyncMin, 4), 40 * MILLI);
+        cluster = load.cluster();
+    }
+
+    private Collection<PgConfig> groups() {
+        return cluster.newest().placementGroups().values();
+    }
+
+    private boolean isWhole() {
+        return groups().stream().allMatch(group -> group.members().size() == 3);
+    }
+
+    private SimDisk disk(int node) {
+        return cluster.simNode(new NodeId(node)).disks().getFirst();
+    }
+
+    private List<DeviceId> hungAsSeenBy(int node) {
+        SimNode.Life life = Objects.requireNonNull(cluster.simNode(new NodeId(node)).life());
+        return ((ReplicationNode) life.program().groups())
+                .latencies().slowness().hangs().verdicts().stream()
+                        .map(SlowComponent.Device::device)
+                        .toList();
     }
 }

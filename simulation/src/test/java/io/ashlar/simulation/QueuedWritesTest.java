@@ -28,8 +28,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A member's disk hangs with writes queued, and hosts then discard those chunks. It must not return
- * to the group with them (docs/protocol.md, "Learners").
+ * A member's disk is far behind with its writes, and hosts then discard those chunks. It must not
+ * return to the group with them (docs/protocol.md, "Learners").
  */
 final class QueuedWritesTest {
     private static final List<Long> SEEDS = LongStream.range(1, 17).boxed().toList();
@@ -90,7 +90,7 @@ final class QueuedWritesTest {
                         .orElseThrow();
         SimDisk hung = cluster.simNode(secondary).disks().getFirst();
 
-        hung.hang(HANG);
+        hung.keepBusy(HANG);
         byte[] bytes = new byte[Sizes.BLOCK_BYTES];
         Arrays.fill(bytes, (byte) 7);
         Payload data = Payload.of(bytes);

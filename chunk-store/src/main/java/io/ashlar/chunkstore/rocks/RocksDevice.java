@@ -256,7 +256,12 @@ public final class RocksDevice implements ChunkDevice {
                         logs,
                         config.memtableBytes(),
                         failure);
-        this.syncThread = new SyncThread("sync-" + directory.getFileName(), payloads, failure);
+        this.syncThread =
+                new SyncThread(
+                        "sync-" + directory.getFileName(),
+                        payloads,
+                        queue.writeProgress(),
+                        failure);
         ChunkWriter chunkWriter = new ChunkWriter(payloads, index, packed, sizes, places);
         WriteAdmission admission =
                 new WriteAdmission(payloads, gauge, checkpoints, compressedPools, withGap);
@@ -711,6 +716,12 @@ public final class RocksDevice implements ChunkDevice {
     @Override
     public QueueActivity reads() {
         return queue.reads();
+    }
+
+    @Override
+    public long stalledNanos() {
+        long writes = checkpoints.isAwaited() ? 0 : queue.writeProgress().stalledNanos();
+        return Math.max(writes, readThreads.stalledNanos());
     }
 
     @Override

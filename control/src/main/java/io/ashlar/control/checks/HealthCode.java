@@ -36,6 +36,7 @@ public enum HealthCode {
     NODE_SLOW(WARNING, "It gives up its roles, and its replicas fall behind if their pools allow."),
     LINK_SLOW(WARNING, "One of the two nodes gives up its volumes and primary roles."),
     DEVICE_SLOW(WARNING, "Its replicas are not primaries, and fall behind if their pools allow."),
+    DEVICE_HUNG(WARNING, "Its replicas are not primaries, and fall behind if their pools allow."),
     CLOCK_SKEW(
             WARNING, "Schedules, token expiry, certificates and the audit log use a wrong time."),
     DRAIN_BLOCKED(WARNING, "The node or device cannot be emptied or removed."),

@@ -6,12 +6,27 @@ import io.ashlar.common.NodeId;
 import io.ashlar.replication.SlowComponent;
 import java.util.List;
 
-/** Conditions for slow nodes, links and devices. All nodes report the same ones. */
+/**
+ * Conditions for slow nodes, links and devices, and for hung devices. All nodes report the same
+ * ones.
+ */
 public final class SlowChecks {
     private SlowChecks() {}
 
     public static List<Condition> of(List<SlowComponent> slow) {
         return slow.stream().map(SlowChecks::condition).toList();
+    }
+
+    public static List<Condition> ofHung(List<SlowComponent.Device> hung) {
+        return hung.stream().map(SlowChecks::hung).toList();
+    }
+
+    private static Condition hung(SlowComponent.Device hung) {
+        return HealthCode.DEVICE_HUNG.about(
+                "device/" + hung.device(),
+                "node %s: device %s has stopped completing requests"
+                        .formatted(hung.node().value(), hung.device()),
+                "check the kernel's log, and the disk's cable and controller, or replace the disk; it is used again once it has worked for a while");
     }
 
     private static Condition condition(SlowComponent slow) {

@@ -263,6 +263,13 @@ class HealthCodesTest extends ApiFixture {
                 DeviceId device = new DeviceId(new UUID(1, 2));
                 yield slow("device/" + device, new SlowComponent.Device(new NodeId(2), device));
             }
+            case DEVICE_HUNG -> {
+                var hung = new SlowComponent.Device(new NodeId(2), new DeviceId(new UUID(1, 2)));
+                yield local(
+                        "device/" + hung.device(),
+                        () -> SlowChecks.ofHung(List.of(hung)),
+                        () -> SlowChecks.ofHung(List.of()));
+            }
             case CLOCK_SKEW ->
                     reports(
                             "node/2",

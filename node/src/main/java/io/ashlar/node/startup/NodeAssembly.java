@@ -312,6 +312,7 @@ public final class NodeAssembly implements AutoCloseable {
         opened("latencies", groups.latencies().start(() -> sentBytes(transport))::run);
         health.add(() -> SlowChecks.of(groups.latencies().slowness().components()));
         health.add(() -> DataLaneHealth.conditions(metadata.state(), groups, transport));
+        health.add(() -> SlowChecks.ofHung(groups.latencies().slowness().hangs().verdicts()));
         run(
                 controlPlane
                         .guard()

@@ -9,6 +9,7 @@ import io.ashlar.common.PgId;
 import io.ashlar.node.devices.BalancePlan.Disk;
 import io.ashlar.node.devices.BalancePlan.Move;
 import io.ashlar.replication.SlowComponent;
+import io.ashlar.replication.latency.DeviceHangs;
 import io.ashlar.replication.latency.Slowness;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,7 +50,11 @@ class BalancePlanTest {
         var verdicts =
                 List.of(new SlowComponent(new SlowComponent.Device(new NodeId(1), slow), 9, 1, 1));
 
-        assertThat(DeviceBalancer.disks(spaces, _ -> false, new Slowness(verdicts, Set.of())))
+        assertThat(
+                        DeviceBalancer.disks(
+                                spaces,
+                                _ -> false,
+                                new Slowness(verdicts, Set.of(), DeviceHangs.NONE)))
                 .extracting(disk -> disk.id)
                 .containsExactly(fast);
         assertThat(
@@ -57,7 +62,8 @@ class BalancePlanTest {
                                         DeviceBalancer.disks(
                                                 spaces,
                                                 _ -> false,
-                                                new Slowness(verdicts, Set.of(slow))),
+                                                new Slowness(
+                                                        verdicts, Set.of(slow), DeviceHangs.NONE)),
                                         true)
                                 .sources())
                 .extracting(disk -> disk.id)

@@ -54,8 +54,16 @@ final class DeviceTimer {
         window.add((clock.nanos() - submittedNanos) / (1 + backlogBytes / Comparison.UNIT_BYTES));
     }
 
-    /** Ends a second. */
-    synchronized void advance() {
+    /**
+     * Ends a second.
+     *
+     * @param hungNanos counts as a sample unless it is 0, so that a device whose reads hang for
+     *     long is replaced like a slow one
+     */
+    synchronized void advance(long hungNanos) {
+        if (hungNanos > 0) {
+            window.add(hungNanos);
+        }
         if (isWriting) {
             addSample();
         }

@@ -16,6 +16,7 @@ import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.SlowComponent;
 import io.ashlar.replication.wire.LatencyMessage;
 import io.ashlar.replication.wire.LatencyMessage.DeviceLatency;
+import io.ashlar.replication.wire.LatencyMessage.HangReport;
 import io.ashlar.replication.wire.LatencyMessage.LatencyReport;
 import io.ashlar.replication.wire.LatencyMessage.PeerLatency;
 import io.ashlar.replication.wire.LatencyMessage.Probe;
@@ -72,6 +73,7 @@ public final class LatencyMonitor implements MessageFamily {
     private final Map<DeviceId, Long> slowSinceNanos = new HashMap<>();
 
     private final Verdicts verdicts = new Verdicts();
+    private final HangMonitor hangs;
     private long reportedNanos;
     private long decidedNanos;
     private volatile LatencyReport own = new LatencyReport(List.of(), List.of(), false, List.of());
@@ -102,6 +104,8 @@ public final class LatencyMonitor implements MessageFamily {
         this.loops = loops;
         this.shard = shard;
         this.isResponsive = isResponsive;
+        this.hangs = new HangMonitor(clock, transport, metadata, devices);
+
         transport.register(Lane.DATA, this);
         transport.register(Lane.LIVENESS, this);
     }
@@ -117,6 +121,27 @@ public final class LatencyMonitor implements MessageFamily {
             tick(sentBytes);
         });
         return () -> stopped = true;
+    }
+
+    /**
+     * Starts checking the devices for hangs; call once, from any thread. Running the result stops
+     * this monitor.
+     */
+    public Runnable watchDevices() {
+        shard.schedule(HangMonitor.CHECK_NANOS, this::checkDevices);
+        return () -> stopped = true;
+    }
+
+    private void checkDevices() {
+        if (!stopped) {
+            hangs.check();
+            publishHangs();
+            shard.schedule(HangMonitor.CHECK_NANOS, this::checkDevices);
+        }
+    }
+
+    private void publishHangs() {
+        slowness = new Slowness(slowness.components(), slowness.overdue(), hangs.hangs());
     }
 
     public Slowness slowness() {
@@ -193,7 +218,7 @@ public final class LatencyMonitor implements MessageFamily {
         for (ChunkDevice device : devices) {
             DeviceTimer timer = deviceTimers.get(device.id());
             if (timer != null && device.failure().isEmpty()) {
-                timer.advance();
+                timer.advance(hangs.hungNanos(device.id()));
                 timer.latency().ifPresent(measured::add);
                 if (timer.isIdle() && slowness.affects(self.node(), device.id())) {
                     device.probe();
@@ -237,7 +262,7 @@ public final class LatencyMonitor implements MessageFamily {
     private void publish() {
         List<SlowComponent> former = slowness.components();
         List<SlowComponent> current = verdicts.slow();
-        slowness = new Slowness(current, overdue(current));
+        slowness = new Slowness(current, overdue(current), slowness.hangs());
         for (SlowComponent each : current) {
             if (!former.contains(each)) {
                 LOG.warn(
@@ -303,6 +328,11 @@ public final class LatencyMonitor implements MessageFamily {
                 }
             }
             case LatencyReport report -> shard.execute(() -> onReport(from, report));
+            case HangReport report ->
+                    shard.execute(() -> {
+                        hangs.onReport(from.node(), report);
+                        publishHangs();
+                    });
         }
     }
 

@@ -20,13 +20,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The slow components, and what follows for placement groups (docs/protocol.md, "Slow components").
- * Safety does not depend on it.
+ * The slow components and hung devices, and what follows for placement groups (docs/protocol.md,
+ * "Slow components"). Safety does not depend on it.
  *
  * @param overdue this node's devices that have been slow for the away time
  */
-public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue) {
-    public static final Slowness NONE = new Slowness(List.of(), Set.of());
+public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue, DeviceHangs hangs) {
+    public static final Slowness NONE = new Slowness(List.of(), Set.of(), DeviceHangs.NONE);
 
     public Slowness {
         components = List.copyOf(components);
@@ -34,7 +34,7 @@ public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue) {
     }
 
     public boolean isEmpty() {
-        return components.isEmpty();
+        return components.isEmpty() && hangs.isEmpty();
     }
 
     /** Whether a device is slow by itself, and not because its node is. */
@@ -81,7 +81,10 @@ public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue) {
         return removable;
     }
 
-    /** Whether a target must not join: it is slow, and the group has its minimum without it. */
+    /**
+     * Whether a target must not join: its device hangs; or it is slow or has hung lately, and the
+     * group has its minimum without it.
+     */
     public boolean excludes(
             ControlState state,
             PgId pg,
@@ -90,7 +93,10 @@ public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue) {
             Predicate<ProcessId> isLeaving) {
         PgConfig group = state.placementGroups().get(pg);
         Pool pool = state.pools().get(pg.pool());
-        return affects(node, device)
+        if (hangs.isHung(node, device)) {
+            return true;
+        }
+        return (affects(node, device) || hangs.isAvoided(node, device))
                 && group != null
                 && pool != null
                 && group.targets().contains(node)
@@ -108,7 +114,7 @@ public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue) {
 
     /** Adds the slow components to the broken links, so that roles and replicas avoid them all. */
     public Links addTo(Links broken) {
-        if (isEmpty()) {
+        if (components.isEmpty()) {
             return broken;
         }
         List<NodeId> nodes = new ArrayList<>();

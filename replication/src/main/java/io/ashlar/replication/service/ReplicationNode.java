@@ -208,6 +208,7 @@ public final class ReplicationNode implements BlockGroups {
         watches.add(environment.metadata().watch(firstShard, this::onView));
         watches.addAll(groups.start());
         watches.add(fragments::stop);
+        watches.add(latencies.watchDevices());
         watches.addAll(clients.watch(environment.metadata()));
         livenessShard.execute(() -> sendHeartbeats(1));
     }

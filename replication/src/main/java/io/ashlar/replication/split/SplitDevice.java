@@ -17,6 +17,7 @@ import io.ashlar.common.LayerSpan;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Striping;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
 import io.ashlar.replication.split.Layouts.Entry;
 import java.util.ArrayList;
@@ -324,6 +325,16 @@ public final class SplitDevice implements ChunkDevice {
     @Override
     public void probe() {
         device.probe();
+    }
+
+    @Override
+    public long stalledNanos() {
+        return device.stalledNanos();
+    }
+
+    @Override
+    public DeviceClass detectedClass() {
+        return device.detectedClass();
     }
 
     @Override

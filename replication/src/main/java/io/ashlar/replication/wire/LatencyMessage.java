@@ -16,7 +16,7 @@ import java.util.function.Function;
 /** The messages by which nodes measure and compare latencies. */
 public sealed interface LatencyMessage extends PeerMessage {
     int FIRST_TYPE = 0x0211;
-    int LAST_TYPE = 0x0213;
+    int LAST_TYPE = 0x0214;
 
     /** The format version that introduced these messages. */
     int FORMAT = 2;
@@ -130,6 +130,49 @@ public sealed interface LatencyMessage extends PeerMessage {
         }
     }
 
+    /**
+     * A node's devices that make no progress, sent to all nodes when that changes, and repeated
+     * while there are any. On the liveness lane.
+     *
+     * @param stalled those that are, or have just been, without progress for half of their limit
+     * @param hung those that are without progress for their limit
+     * @param heldDown those that are hung, or have not worked for their hold-down time since
+     */
+    record HangReport(List<DeviceId> stalled, List<DeviceId> hung, List<DeviceId> heldDown)
+            implements LatencyMessage {
+        public static final HangReport EMPTY = new HangReport(List.of(), List.of(), List.of());
+        public static final int FORMAT_VERSION = 4;
+        static final int TYPE = 0x0214;
+
+        public HangReport {
+            stalled = List.copyOf(stalled);
+            hung = List.copyOf(hung);
+            heldDown = List.copyOf(heldDown);
+        }
+
+        public boolean isEmpty() {
+            return equals(EMPTY);
+        }
+
+        @Override
+        public int type() {
+            return TYPE;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(FORMAT_VERSION).wire();
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            for (List<DeviceId> devices : List.of(stalled, hung, heldDown)) {
+                out.writeInt(devices.size());
+                devices.forEach(device -> Wire.writeUuid(out, device.value()));
+            }
+        }
+    }
+
     private static void writeId(ByteBuf out, SlowComponent.Id id) {
         switch (id) {
             case SlowComponent.Node(NodeId node) -> out.writeByte(1).writeShort(node.value());
@@ -175,6 +218,10 @@ public sealed interface LatencyMessage extends PeerMessage {
         return new DeviceLatency(new DeviceId(Wire.readUuid(in)), Wire.readLong(in));
     }
 
+    private static List<DeviceId> readDeviceIds(ByteBuf in) {
+        return readList(in, each -> new DeviceId(Wire.readUuid(each)));
+    }
+
     private static SlowComponent readSlow(ByteBuf in) {
         return new SlowComponent(
                 readId(in), Wire.readLong(in), Wire.readLong(in), Wire.readLong(in));
@@ -190,6 +237,8 @@ public sealed interface LatencyMessage extends PeerMessage {
                             readList(in, LatencyMessage::readDevice),
                             Wire.readBoolean(in),
                             readList(in, LatencyMessage::readSlow));
+            case HangReport.TYPE ->
+                    new HangReport(readDeviceIds(in), readDeviceIds(in), readDeviceIds(in));
             default -> throw new WireFormatException("no latency message of type " + type);
         };
     }

@@ -35,6 +35,7 @@
  * 0x0211 Probe             any → any                requests a reply on the data lane
  * 0x0212 ProbeReply        any → any                the reply
  * 0x0213 LatencyReport     any → any                latencies; from the leader, the slow components
+ * 0x0214 HangReport        any → any                the sender's devices that make no progress
  * 0x0301 GroupRequest      owner → primary          a read, write, compare and write, trim or fence
  * 0x0302 GroupResponse     primary → owner          the result
  * </pre>

@@ -170,6 +170,7 @@ class MessageCodecTest {
                         blocks(), true, new FragmentMessage.Put(1, DEVICE, HOME, CHUNK, blocks())),
                 new LeaseMessage.LowDevices(List.of(DEVICE)),
                 new LeaseMessage.SilentData(List.of(new NodeId(3))),
+                new LatencyMessage.HangReport(List.of(DEVICE), List.of(), List.of(DEVICE)),
                 new FragmentMessage.Find(1, DEVICE, HOME, CHUNK),
                 new LeaseMessage.Position(new Timeline.Segment(3, 40, -5), 47));
     }

@@ -18,6 +18,7 @@ import io.ashlar.common.LayerSpan;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -61,6 +62,11 @@ public final class SimDevice implements ChunkDevice {
     /** The blocks of copies that are not applied yet, which count as used. */
     private long queuedBlocks;
 
+    /** When each read in flight began, oldest first. */
+    private final List<Long> readsSinceNanos = new ArrayList<>();
+
+    private int incompleteWrites;
+    private long writesSinceNanos;
     private long readingBytes;
     private boolean syncing;
     private boolean closed;
@@ -119,6 +125,9 @@ public final class SimDevice implements ChunkDevice {
             disk.submissions().onSubmitted(disk, space(), ops);
         }
         queuedBlocks += copiedBlocks(ops);
+        if (incompleteWrites++ == 0) {
+            writesSinceNanos = process.clock().nanos();
+        }
         ArrayDeque<Batch> queue = waiting.computeIfAbsent(pg, _ -> new ArrayDeque<>());
         queue.add(new Batch(List.copyOf(ops), cached, executor, sampler.wrap(done)));
         if (queue.size() == 1) {
@@ -150,9 +159,9 @@ public final class SimDevice implements ChunkDevice {
             } else {
                 disk.apply(batch.ops);
                 if (disk.has(SimDisk.Flaw.CONFIRMS_EARLY) && decided.isEmpty()) {
-                    batch.executor.execute(() -> batch.done.accept(WriteResult.DURABLE));
+                    complete(batch, WriteResult.DURABLE);
                 } else if (batch.cached && !isDecided(pg)) {
-                    batch.executor.execute(() -> batch.done.accept(WriteResult.DURABLE));
+                    complete(batch, WriteResult.DURABLE);
                     continue; // needs no fsync
                 } else {
                     decided.add(new Decided(batch, WriteResult.DURABLE));
@@ -237,8 +246,30 @@ public final class SimDevice implements ChunkDevice {
                     failure != null && each.result instanceof WriteResult.Durable
                             ? new WriteResult.Failed(failure)
                             : each.result;
-            each.batch.executor.execute(() -> each.batch.done.accept(result));
+            complete(each.batch, result);
         }
+    }
+
+    private void complete(Batch batch, WriteResult result) {
+        incompleteWrites--;
+        writesSinceNanos = process.clock().nanos();
+        batch.executor.execute(() -> batch.done.accept(result));
+    }
+
+    @Override
+    public long stalledNanos() {
+        if (disk.isBusy()) {
+            return 0;
+        }
+        long now = process.clock().nanos();
+        return Math.max(
+                incompleteWrites == 0 ? 0 : now - writesSinceNanos,
+                readsSinceNanos.isEmpty() ? 0 : now - readsSinceNanos.getFirst());
+    }
+
+    @Override
+    public DeviceClass detectedClass() {
+        return disk.detectedClass();
     }
 
     /** Like {@link #fetch}, but never completes once the disk has failed. */
@@ -255,12 +286,18 @@ public final class SimDevice implements ChunkDevice {
 
     /** Reads the value after a delay, and calls back after another. */
     private <T> void fetch(Supplier<T> value, Executor executor, Consumer<T> done) {
+        Long sinceNanos = process.clock().nanos();
+        readsSinceNanos.add(sinceNanos);
         process.after(
                 disk.readDelay(),
                 () -> {
                     T taken = value.get();
                     process.after(
-                            disk.applyDelay(), () -> executor.execute(() -> done.accept(taken)));
+                            disk.applyDelay(),
+                            () -> {
+                                readsSinceNanos.remove(sinceNanos);
+                                executor.execute(() -> done.accept(taken));
+                            });
                 });
     }
 

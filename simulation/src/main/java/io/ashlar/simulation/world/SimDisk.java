@@ -11,6 +11,7 @@ import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.replication.coding.Fragment;
 import io.ashlar.replication.split.Layout;
 import java.util.ArrayDeque;
@@ -108,7 +109,9 @@ public final class SimDisk {
     private final ArrayDeque<List<StoreOp>> unsynced = new ArrayDeque<>();
     private long hangsUntilNanos;
     private long readsHangUntilNanos;
+    private long busyUntilNanos;
     private long extraSyncNanos;
+    private DeviceClass detectedClass = DeviceClass.SSD;
     private long readBytesPeak;
     private boolean full;
     private boolean nearlyFull;
@@ -164,6 +167,15 @@ public final class SimDisk {
         return Math.max(0, hangsUntilNanos - world.nowNanos());
     }
 
+    /** Sets the class that it appears to have. Its latencies stay as they are. */
+    public void appearAs(DeviceClass detected) {
+        detectedClass = detected;
+    }
+
+    DeviceClass detectedClass() {
+        return detectedClass;
+    }
+
     /** Adds this time to every fsync; 0 ends that. */
     public void slowDown(long nanos) {
         extraSyncNanos = nanos;
@@ -173,6 +185,16 @@ public final class SimDisk {
     public void hang(long nanos) {
         world.trace("disk %s: hangs for %d ms", node, nanos / SimWorld.MILLI);
         hangsUntilNanos = world.nowNanos() + nanos;
+    }
+
+    /** Delays all requests for this long, as a queue of other work does. That is no stall. */
+    public void keepBusy(long nanos) {
+        hang(nanos);
+        busyUntilNanos = hangsUntilNanos;
+    }
+
+    boolean isBusy() {
+        return world.nowNanos() < busyUntilNanos;
     }
 
     /** Delays reads for this long, without an error. Writes still complete. */

@@ -45,6 +45,8 @@ public final class Checkpoints {
 
     private boolean isClosed;
 
+    private volatile boolean isAwaited;
+
     // ---- write thread
 
     private long bytes;
@@ -91,6 +93,11 @@ public final class Checkpoints {
         return true;
     }
 
+    /** Whether writes wait for a checkpoint, as they may on a busy disk. Thread-safe. */
+    public boolean isAwaited() {
+        return isAwaited;
+    }
+
     /** Starts a checkpoint if one is due. Called after each commit. */
     public void afterCommit(Batch batch) throws RocksDBException, IOException {
         bytes += batch.bytes();
@@ -127,6 +134,7 @@ public final class Checkpoints {
     /** Waits for the checkpoint. Returns false if it is stalled for lack of space. */
     private boolean awaitEnd() throws RocksDBException, IOException {
         lock.lock();
+        isAwaited = true;
         try {
             while (mark != null) {
                 if (failure.isSet()) {
@@ -141,6 +149,7 @@ public final class Checkpoints {
         } catch (InterruptedException e) {
             throw new IOException("interrupted while waiting for a checkpoint", e);
         } finally {
+            isAwaited = false;
             lock.unlock();
         }
     }

@@ -32,6 +32,7 @@ public final class DeviceQueue {
     private final Clock clock;
     private final Kind reads;
     private final Kind writes;
+    private final WriteProgress writeProgress;
 
     /** When the last write of a placement group arrived. */
     private volatile long groupWriteNanos;
@@ -177,6 +178,7 @@ public final class DeviceQueue {
         this.requests = requests;
         this.clock = clock;
         this.groupWriteNanos = clock.nanos();
+        this.writeProgress = new WriteProgress(clock);
         this.reads = new Kind("reads of " + name, pendingMax, bytesMax);
         this.writes = new Kind("writes of " + name, pendingMax, bytesMax);
     }
@@ -203,6 +205,7 @@ public final class DeviceQueue {
                 long now = clock.nanos();
                 writes.add(write, write.executor(), now);
                 requests.addWrite(write, now);
+                writeProgress.onSubmit(now);
                 if (write.group() != null) {
                     groupWriteNanos = now;
                 }
@@ -284,6 +287,10 @@ public final class DeviceQueue {
         } finally {
             lock.unlock();
         }
+    }
+
+    public WriteProgress writeProgress() {
+        return writeProgress;
     }
 
     public QueueActivity reads() {

@@ -31,6 +31,7 @@ public final class ReadThreads {
     private final DeviceQueue queue;
     private final ChunkReader chunks;
     private final Failure failure;
+    private final ReadProgress progress;
     private final List<Thread> threads = new ArrayList<>();
 
     /**
@@ -50,20 +51,28 @@ public final class ReadThreads {
         int count =
                 config.readerThreads() * (hasIoUring || isSeekBound ? 1 : BLOCKING_THREADS_FACTOR);
         int batchMax = hasIoUring && !isSeekBound ? BATCH_MAX : 1;
+        this.progress = new ReadProgress(count, config.clock());
         for (int i = 0; i < count; i++) {
+            ReadProgress.Reader reader = progress.reader(i);
             threads.add(
                     Thread.ofPlatform()
                             .name("read-" + config.directory().getFileName() + "-" + i)
-                            .start(() -> run(file, hasIoUring, batchMax)));
+                            .start(() -> run(file, hasIoUring, batchMax, reader)));
         }
     }
 
-    private void run(DiskFile file, boolean hasIoUring, int batchMax) {
+    private void run(DiskFile file, boolean hasIoUring, int batchMax, ReadProgress.Reader reader) {
         Callbacks callbacks = new Callbacks(failure);
-        try (PageReader pages = new PageReader(file, hasIoUring, callbacks::flush)) {
+        Runnable afterCompletions =
+                () -> {
+                    reader.onProgress();
+                    callbacks.flush();
+                };
+        try (PageReader pages = new PageReader(file, hasIoUring, afterCompletions)) {
             ChunkReader.Scratch scratch = new ChunkReader.Scratch(pages, callbacks);
             List<List<PendingRead>> batch = new ArrayList<>();
             while (true) {
+                reader.onIdle();
                 queue.nextReads(batch, batchMax);
                 if (batch.isEmpty()) {
                     return;
@@ -72,6 +81,7 @@ public final class ReadThreads {
                     if (!adjacent.getFirst().isBatched()) {
                         finish(scratch);
                     }
+                    reader.onStart(adjacent.getFirst());
                     answer(() -> start(scratch, adjacent));
                 }
                 finish(scratch);
@@ -122,6 +132,10 @@ public final class ReadThreads {
             // From a direct executor. This thread must survive, since others wait for it.
             failure.set("a callback failed: " + e, e);
         }
+    }
+
+    public long stalledNanos() {
+        return progress.stalledNanos();
     }
 
     /** Completes the submitted reads, and stops the threads. */

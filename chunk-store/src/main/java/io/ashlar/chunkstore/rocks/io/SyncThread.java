@@ -31,6 +31,7 @@ public final class SyncThread {
     private record Commit(List<Answer> answers, long bytes, boolean needsSync) {}
 
     private final PayloadStore payloads;
+    private final WriteProgress progress;
     private final Failure failure;
     private final Thread thread;
     private final ReentrantLock lock = new ReentrantLock();
@@ -42,7 +43,8 @@ public final class SyncThread {
     private long bytes;
     private boolean isClosed;
 
-    public SyncThread(String name, PayloadStore payloads, Failure failure) {
+    public SyncThread(String name, PayloadStore payloads, WriteProgress progress, Failure failure) {
+        this.progress = progress;
         this.payloads = payloads;
         this.failure = failure;
         this.thread = Thread.ofPlatform().name(name).start(this::run);
@@ -82,6 +84,7 @@ public final class SyncThread {
             sync(taken);
             for (Commit commit : taken) {
                 deliver(commit.answers, callbacks, failure);
+                progress.onComplete(commit.answers.size());
             }
             callbacks.flush();
         }

@@ -181,6 +181,7 @@ public final class WriteThread implements Runnable {
         } else {
             SyncThread.deliver(answers, callbacks, failure);
             callbacks.flush();
+            queue.writeProgress().onComplete(answers.size());
         }
     }
 

@@ -495,6 +495,15 @@ public final class CatchUp {
             }
         }
         abort(
+                "its device hangs",
+                learner ->
+                        !group.boundLearners().contains(learner.process)
+                                && environment
+                                        .slowness()
+                                        .get()
+                                        .hangs()
+                                        .isHung(learner.process.node(), learner.device));
+        abort(
                 "it restarted or is unresponsive",
                 learner ->
                         !group.boundLearners().contains(learner.process)

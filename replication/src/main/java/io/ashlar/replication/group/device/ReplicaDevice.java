@@ -16,6 +16,7 @@ import io.ashlar.common.LayerSpan;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.data.Payload;
 import java.util.Collection;
 import java.util.List;
@@ -175,6 +176,16 @@ public final class ReplicaDevice implements ChunkDevice {
     @Override
     public GroupContents load(PgId pg) {
         return current.device.load(pg);
+    }
+
+    @Override
+    public long stalledNanos() {
+        return current.device.stalledNanos();
+    }
+
+    @Override
+    public DeviceClass detectedClass() {
+        return current.device.detectedClass();
     }
 
     @Override

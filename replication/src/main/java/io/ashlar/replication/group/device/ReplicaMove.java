@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * most one of the two applies.
  */
 final class ReplicaMove implements Mirror.Listener {
-    /** Half of the time after which the group would remove this member for a hung device. */
+    /** Half of the time after which the group would remove a member that stores nothing. */
     private static final long DELAY_NANOS_MAX = 5_000_000_000L;
 
     private static final long COPY_NANOS_MAX = 60_000_000_000L;
@@ -171,7 +171,12 @@ final class ReplicaMove implements Mirror.Listener {
         }
         if (target.failure().isPresent() || device.failure().isPresent()) {
             cancel("a device has failed");
-        } else if (nowNanos - delayedNanos > DELAY_NANOS_MAX) {
+        } else if (nowNanos - delayedNanos > DELAY_NANOS_MAX
+                || environment
+                        .slowness()
+                        .get()
+                        .hangs()
+                        .isHung(environment.self().node(), target.id())) {
             cancel("device " + target.id() + " delays writes");
         } else if (copier.isStalled(nowNanos, COPY_NANOS_MAX)) {
             cancel("a device hangs");

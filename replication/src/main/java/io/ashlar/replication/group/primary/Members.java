@@ -40,7 +40,7 @@ final class Members {
         /** Since when its lease has been continuously valid. */
         long freshNanos;
 
-        final HungDeviceDetector hangDetector = new HungDeviceDetector();
+        final StoreDeadline storeDeadline = new StoreDeadline();
 
         /**
          * When it became a member. It is not declared unresponsive before it has had time to reply.
@@ -115,6 +115,13 @@ final class Members {
             }
         }
         return lacking;
+    }
+
+    /** Advances the deadlines of the secondaries that lack an entry, and resets the others'. */
+    void advanceDeadlines(long sequence, long stepNanos) {
+        for (SecondaryState member : secondaries.values()) {
+            member.storeDeadline.advance(member.durable < sequence, stepNanos);
+        }
     }
 
     /** Whether every secondary's lease is valid for at least this long. */
@@ -199,7 +206,7 @@ final class Members {
                             && (environment.leases().hasAnswered(member.process)
                                     || now - member.sinceNanos > leaseNanos);
             silent |= environment.dataLinks().isLost(member.process.node());
-            boolean hangs = member.hangDetector.isHung();
+            boolean hangs = member.storeDeadline.hasPassed();
             if (member.failed
                     || (mayGo && environment.leases().wantsOut(member.process))
                     || (hangs && !environment.suspendsFailureDetection())

@@ -20,17 +20,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a primary's next configuration change, one at a time: remove lost and slow members, add
- * caught-up learners, hand over to the preferred primary, and remove non-target members once all
- * targets are members. Owned by the group's shard.
+ * Chooses a primary's next configuration change, one at a time: remove lost, hung and slow members,
+ * add caught-up learners, hand over to the preferred primary, and remove non-target members once
+ * all targets are members. Owned by the group's shard.
  */
 public final class Membership {
     private final GroupContext group;
     private final GroupEnvironment environment;
+    private final HungMembers hungMembers;
 
     public Membership(GroupContext group, GroupEnvironment environment) {
         this.group = group;
         this.environment = environment;
+        this.hungMembers = new HungMembers(group, environment);
     }
 
     /**
@@ -41,6 +43,16 @@ public final class Membership {
         Set<NodeId> lost = primary.lostMembers();
         if (!lost.isEmpty()) {
             return new Change.Remove(new TreeSet<>(lost));
+        }
+        NodeId working = hungMembers.successor(primary);
+        if (working != null
+                && environment.metadata().isInTouch()
+                && environment.handOvers().begin(true)) {
+            return new Change.HandOver(working);
+        }
+        Set<NodeId> hung = hungMembers.removable(primary);
+        if (!hung.isEmpty() && !environment.suspendsFailureDetection()) {
+            return new Change.Remove(new TreeSet<>(hung));
         }
         if (!primary.isServing()) {
             return null;
@@ -93,7 +105,7 @@ public final class Membership {
     /**
      * Chooses an eligible successor: the preferred primary; else any member, if the local replica
      * is slow; else any target, if this node is not a target and all targets are members. None of
-     * these may be slow. During a shutdown, any eligible member.
+     * these may be slow, or have hung lately. During a shutdown, any eligible member.
      */
     private @Nullable NodeId successor(Primary primary, Slowness slowness, long nowNanos) {
         PgConfig config = primary.config();
@@ -102,7 +114,10 @@ public final class Membership {
             return anyEligibleMember(primary, nowNanos);
         }
         Predicate<NodeId> isEligible =
-                node -> primary.canBePrimary(node, nowNanos) && !slowness.affects(config, node);
+                node ->
+                        primary.canBePrimary(node, nowNanos)
+                                && !slowness.affects(config, node)
+                                && !slowness.hangs().isAvoided(config, node);
         if (isEligible.test(config.preferred())) {
             return config.preferred();
         }

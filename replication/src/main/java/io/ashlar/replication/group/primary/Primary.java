@@ -143,7 +143,7 @@ public final class Primary implements PrimaryTerm {
     private long appendedNanos;
 
     /** For the local device. */
-    private final HungDeviceDetector hangDetector = new HungDeviceDetector();
+    private final StoreDeadline storeDeadline = new StoreDeadline();
 
     private long tickedNanos;
 
@@ -316,9 +316,14 @@ public final class Primary implements PrimaryTerm {
         return readLeases;
     }
 
-    /** Whether the process is a member and has reported no failure. */
+    /** Whether the process is a member, has reported no failure, and its device is not avoided. */
     boolean isHealthy(ProcessId process) {
-        return members.isHealthy(process);
+        return members.isHealthy(process)
+                && !environment.slowness().get().hangs().isAvoided(config, process.node());
+    }
+
+    boolean hasPromises() {
+        return state != State.AWAIT_PROMISES;
     }
 
     public GroupStatus.Role role() {
@@ -659,7 +664,7 @@ public final class Primary implements PrimaryTerm {
                     }
                     item.stored = true;
                     item.storedNanos = environment.clock().nanos();
-                    hangDetector.reset();
+                    storeDeadline.reset();
                     times.onLocalAnswer();
                     tryCommit();
                 });
@@ -736,7 +741,7 @@ public final class Primary implements PrimaryTerm {
         }
         if (ack.durable() > member.durable) {
             member.durable = ack.durable();
-            member.hangDetector.reset();
+            member.storeDeadline.reset();
             member.sentNanos = environment.clock().nanos();
             tryCommit();
         }
@@ -892,17 +897,11 @@ public final class Primary implements PrimaryTerm {
         Pending oldest = pending.peekFirst();
         long sequence = oldest == null ? 0 : oldest.entry.sequence();
         boolean isStored = oldest != null && oldest.stored;
-        boolean hasAnother = false;
-        for (Members.SecondaryState member : members.all()) {
-            member.hangDetector.advance(isStored && member.durable < sequence, stepNanos);
-            hasAnother |= oldest != null && member.durable >= sequence;
-        }
-        hangDetector.advance(hasAnother && !isStored, stepNanos);
-        return hangDetector.isHung()
-                ? Optional.of(
-                        "device "
-                                + replica.device().id()
-                                + " is hung: it has stopped completing writes")
+        members.advanceDeadlines(isStored ? sequence : Long.MIN_VALUE, stepNanos);
+        boolean hasAnother = oldest != null && members.lacking(sequence) < members.all().size();
+        storeDeadline.advance(hasAnother && !isStored, stepNanos);
+        return storeDeadline.hasPassed()
+                ? Optional.of("device " + replica.device().id() + " has stopped completing writes")
                 : Optional.empty();
     }
 

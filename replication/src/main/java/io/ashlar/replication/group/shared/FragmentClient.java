@@ -77,12 +77,13 @@ public final class FragmentClient {
         return node != null && isResponsive.test(node.process());
     }
 
-    /** Whether a device is up, and neither it nor its node is slow. */
+    /** Whether a device is up and has not hung lately, and neither it nor its node is slow. */
     public boolean isFast(DeviceId device) {
         NodeRecord node = nodeOf(device);
         return node != null
                 && isResponsive.test(node.process())
-                && !slowness.get().affects(node.id(), device);
+                && !slowness.get().affects(node.id(), device)
+                && !slowness.get().hangs().isAvoided(node.id(), device);
     }
 
     /**

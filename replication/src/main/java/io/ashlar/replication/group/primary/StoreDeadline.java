@@ -1,11 +1,12 @@
 package io.ashlar.replication.group.primary;
 
 /**
- * Measures how long a device has had a write outstanding without completing any. A hung device may
- * never report an error. Time is accumulated in steps, so that a pause of this process does not
+ * Measures for how long a member has stored nothing while it lacks an entry that another has. After
+ * the deadline it is removed like a failed one, also below the pool's minimum, where {@link
+ * HungMembers} removes none. Time is accumulated in steps, so that a pause of this process does not
  * count. Owned by the group's shard.
  */
-final class HungDeviceDetector {
+final class StoreDeadline {
     /** Longer than the write latency of any working disk, at any queue depth. */
     private static final long NANOS_MAX = 10_000_000_000L;
 
@@ -26,7 +27,7 @@ final class HungDeviceDetector {
         nanos = 0;
     }
 
-    boolean isHung() {
+    boolean hasPassed() {
         return nanos > NANOS_MAX;
     }
 }

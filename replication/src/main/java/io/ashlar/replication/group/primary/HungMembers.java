@@ -1,0 +1,76 @@
+package io.ashlar.replication.group.primary;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.Member;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.shared.GroupEnvironment;
+import io.ashlar.replication.latency.DeviceHangs;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a primary does about members whose device hangs (docs/protocol.md, "Hung devices"). Owned by
+ * the group's shard.
+ */
+final class HungMembers {
+    private final GroupContext group;
+    private final GroupEnvironment environment;
+
+    HungMembers(GroupContext group, GroupEnvironment environment) {
+        this.group = group;
+        this.environment = environment;
+    }
+
+    /** Returns the hung secondaries, if the working members are at least the pool's minimum. */
+    SortedSet<NodeId> removable(Primary primary) {
+        DeviceHangs hangs = environment.slowness().get().hangs();
+        if (hangs.isEmpty()) {
+            return Collections.emptySortedSet();
+        }
+        SortedSet<NodeId> hung = new TreeSet<>();
+        for (Member member : primary.config().members().values()) {
+            if (!isSelf(member) && hangs.isHung(member.node(), member.device())) {
+                hung.add(member.node());
+            }
+        }
+        return hung.isEmpty() || working(primary, hangs).size() >= group.inSyncMin()
+                ? hung
+                : Collections.emptySortedSet();
+    }
+
+    /**
+     * Returns a working secondary, if the primary's own device hangs. That needs the members'
+     * promises, which show that each has all committed entries.
+     */
+    @Nullable NodeId successor(Primary primary) {
+        DeviceHangs hangs = environment.slowness().get().hangs();
+        PgConfig config = primary.config();
+        Member self = hangs.isEmpty() ? null : config.members().get(config.primary());
+        if (self == null
+                || !hangs.isHung(self.node(), self.device())
+                || !primary.hasPromises()
+                || primary.readLeases().areHeldByNonMembers()) {
+            return null;
+        }
+        List<Member> working = working(primary, hangs);
+        return working.isEmpty() ? null : working.get(config.id().index() % working.size()).node();
+    }
+
+    private List<Member> working(Primary primary, DeviceHangs hangs) {
+        return primary.config().members().values().stream()
+                .filter(member -> !hangs.isStalled(member.node(), member.device()))
+                .filter(member ->
+                        isSelf(member)
+                                || environment.leases().holds(member.process(), group.viewIndex()))
+                .filter(member -> !environment.leases().isLeaving(member.process()))
+                .toList();
+    }
+
+    private boolean isSelf(Member member) {
+        return member.node().equals(environment.self().node());
+    }
+}

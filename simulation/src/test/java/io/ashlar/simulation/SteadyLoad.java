@@ -1,0 +1,123 @@
+package io.ashlar.simulation;
+
+import static io.ashlar.simulation.world.SimWorld.MILLI;
+import static io.ashlar.simulation.world.SimWorld.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.replication.PgReply;
+import io.ashlar.replication.PgRequest;
+import io.ashlar.replication.PgRules;
+import io.ashlar.replication.ReplicationSettings;
+import io.ashlar.simulation.workload.CloneWorkload;
+import io.ashlar.simulation.world.SimWorld;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * A calm cluster with the shipped settings, to whose groups the first node sends reads and writes
+ * at a steady rate. It measures how long they wait.
+ */
+final class SteadyLoad {
+    private static final int CHUNKS = 16;
+
+    private final SimulatedCluster cluster;
+    private final SimWorld world;
+    private final DirectVolumes volumes;
+    private final VolumeId volume;
+    private final long intervalNanos;
+    private final CloneWorkload.Tools client;
+    private final SortedMap<Long, Long> beganNanos = new TreeMap<>();
+    private long requests;
+    private long longestNanos;
+    private boolean reads = true;
+    private boolean writes = true;
+
+    SteadyLoad(long seed, Options.Cluster shape, long intervalNanos) {
+        this.intervalNanos = intervalNanos;
+        cluster =
+                new SimulatedCluster(
+                        seed,
+                        CalmOptions.of(seed, shape).under(Options.Load.idle()),
+                        new ReplicationProgram(PgRules.ALL, ReplicationSettings.DEFAULT)
+                                .scrubbingOnRequest(),
+                        false);
+        cluster.setWorking(false);
+        world = cluster.world();
+        world.runFor(SECOND);
+        volumes = new DirectVolumes(cluster);
+        volume = volumes.create("steady", CHUNKS);
+        SimNode.Life life =
+                Objects.requireNonNull(cluster.simNode(cluster.nodes().getFirst()).life());
+        client =
+                new CloneWorkload.Tools(
+                        life.process(), life.program().groups(), life.process().shard("load"));
+        world.runFor(100 * MILLI);
+        next();
+        world.runFor(SECOND);
+    }
+
+    SimulatedCluster cluster() {
+        return cluster;
+    }
+
+    void onlyWrite() {
+        reads = false;
+    }
+
+    void onlyRead() {
+        writes = false;
+    }
+
+    void stop() {
+        reads = false;
+        writes = false;
+    }
+
+    /** Runs for this long, and returns the longest wait, also of requests that are still open. */
+    long longestWaitIn(long nanos) {
+        longestNanos = 0;
+        world.runFor(nanos);
+        return beganNanos.isEmpty()
+                ? longestNanos
+                : Math.max(longestNanos, world.nowNanos() - beganNanos.get(beganNanos.firstKey()));
+    }
+
+    private void next() {
+        long chunk = world.random().nextInt(CHUNKS);
+        long block = chunk * DirectVolumes.CHUNK_BLOCKS;
+        if (writes) {
+            submit(volumes.writing(volume, block + 1, (byte) requests));
+        }
+        if (reads) {
+            VolumeRecord record = volumes.record(volume);
+            submit(
+                    new PgRequest.Read(
+                            volumes.group(volume, chunk),
+                            record.accessEpoch(),
+                            record.chunk(chunk),
+                            0,
+                            Sizes.BLOCK_BYTES));
+        }
+        world.after(intervalNanos, this::next);
+    }
+
+    private void submit(PgRequest request) {
+        long id = requests++;
+        beganNanos.put(id, world.nowNanos());
+        client.groups()
+                .submit(
+                        request,
+                        client.shard(),
+                        reply -> {
+                            assertThat(reply)
+                                    .isInstanceOfAny(PgReply.Done.class, PgReply.Busy.class);
+                            longestNanos =
+                                    Math.max(
+                                            longestNanos, world.nowNanos() - beganNanos.remove(id));
+                        });
+    }
+}
