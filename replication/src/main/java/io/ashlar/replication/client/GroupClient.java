@@ -50,12 +50,22 @@ final class GroupClient implements BlockGroups {
         /** For a read at a secondary, the timer's ticks that it may still take; else 0. */
         int secondaryTicks;
 
+        /** Of the newest attempt of a read. */
+        LateReads.@Nullable Watch watch;
+
         volatile boolean cancelled;
 
         Outstanding(PgRequest request, Shard shard, Consumer<PgReply> done) {
             this.request = request;
             this.shard = shard;
             this.done = done;
+        }
+
+        void endWatch() {
+            if (watch != null) {
+                watch.end();
+                watch = null;
+            }
         }
     }
 
@@ -67,6 +77,7 @@ final class GroupClient implements BlockGroups {
 
     private final int clientCount;
     private final SiteReplicas siteReplicas;
+    private final LateReads lateReads;
     private ControlState view;
     private long nextId;
     private boolean timerRuns;
@@ -82,6 +93,7 @@ final class GroupClient implements BlockGroups {
         this.transport = transport;
         this.view = view;
         this.siteReplicas = new SiteReplicas(transport.self().node(), shard);
+        this.lateReads = new LateReads(shard, transport, () -> this.view);
         this.clientCount = clientCount;
         this.nextId = (long) clientCount + number;
     }
@@ -120,6 +132,7 @@ final class GroupClient implements BlockGroups {
      * the timer or a new stream triggers a retry.
      */
     private void send(Outstanding item) {
+        item.endWatch();
         item.mayHaveRun |= item.sentTo != null;
         item.sentTo = null;
         Pool pool = view.pools().get(item.request.pg().pool());
@@ -145,6 +158,9 @@ final class GroupClient implements BlockGroups {
                     new GroupRequest(item.id, item.attempt, config.primaryEpoch(), item.request);
             if (transport.send(Lane.DATA, receiver.node(), message)) {
                 item.sentTo = receiver.process();
+                if (item.request instanceof PgRequest.Read read) {
+                    item.watch = lateReads.watch(item.id, read, receiver.node());
+                }
             }
         }
         if (item.sentTo == null && secondary != null) {
@@ -165,7 +181,7 @@ final class GroupClient implements BlockGroups {
         timerRuns = false;
         for (Outstanding item : List.copyOf(outstanding.values())) {
             if (item.cancelled) {
-                outstanding.remove(item.id);
+                forget(item);
             } else if (item.sentTo == null) {
                 send(item);
             } else if (item.secondaryTicks > 1) {
@@ -176,6 +192,11 @@ final class GroupClient implements BlockGroups {
                 send(item);
             }
         }
+    }
+
+    private void forget(Outstanding item) {
+        outstanding.remove(item.id);
+        item.endWatch();
     }
 
     /** Resends the requests whose group has a new primary term. */
@@ -190,7 +211,7 @@ final class GroupClient implements BlockGroups {
                 config = newer.placementGroups().get(pg);
             }
             if (item.cancelled) {
-                outstanding.remove(item.id);
+                forget(item);
             } else if (config != null && config.primaryEpoch() != item.primaryEpoch) {
                 send(item);
             }
@@ -221,6 +242,12 @@ final class GroupClient implements BlockGroups {
         }
         boolean newest = item.attempt == response.attempt();
         PgReply reply = response.reply().orElse(null);
+        LateReads.Watch watch = item.watch;
+        if (watch != null && response.attempt() == GroupRequest.LATE_READ) {
+            watch.onOtherAnswer();
+        } else if (watch != null && newest && reply != null) {
+            lateReads.onAnswered(watch);
+        }
         if (reply == null) {
             item.mayHaveRun = true; // it may have been pending when the term ended
             if (newest && item.secondaryTicks > 0) {
@@ -235,7 +262,7 @@ final class GroupClient implements BlockGroups {
         if (!newest && !isDone) {
             return;
         }
-        outstanding.remove(item.id);
+        forget(item);
         PgReply answer =
                 item.mayHaveRun && reply instanceof PgReply.OutOfSpace
                         // "Nothing was written" holds only for this attempt.

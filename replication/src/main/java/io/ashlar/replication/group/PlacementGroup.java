@@ -824,6 +824,20 @@ public final class PlacementGroup {
         }
     }
 
+    /** Handles a read that another member has not answered in time. */
+    public void onLateRead(
+            long primaryEpoch,
+            PgRequest.Read read,
+            RequestOrigin origin,
+            Consumer<Optional<PgReply>> answer) {
+        if (primary != null) {
+            onRequest(primaryEpoch, read, origin, answer);
+        } else {
+            localReads.keepLease();
+            readLocally(read, answer);
+        }
+    }
+
     /**
      * Handles a read of an owner on this node or in its site. The reply is empty if the primary
      * must serve it: this process is not a secondary, or may lack the latest write.

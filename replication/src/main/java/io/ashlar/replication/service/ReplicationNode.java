@@ -639,9 +639,15 @@ public final class ReplicationNode implements BlockGroups {
             RequestOrigin origin = new RequestOrigin(from, request.requestId());
             groups.withGroup(
                     request.request().pg(),
-                    group ->
+                    group -> {
+                        if (request.attempt() == RequestMessage.GroupRequest.LATE_READ
+                                && request.request() instanceof PgRequest.Read read) {
+                            group.onLateRead(request.primaryEpoch(), read, origin, answer);
+                        } else {
                             group.onRequest(
-                                    request.primaryEpoch(), request.request(), origin, answer),
+                                    request.primaryEpoch(), request.request(), origin, answer);
+                        }
+                    },
                     () -> answer.accept(Optional.empty()));
         }
 

@@ -27,11 +27,14 @@ public sealed interface RequestMessage extends PeerMessage {
      * A request.
      *
      * @param requestId unique within the sending process
-     * @param attempt how many times the owner has sent it
+     * @param attempt how many times the owner has sent it, or {@link #LATE_READ}
      * @param primaryEpoch the term that it is addressed to; a primary of another term rejects it
      */
     record GroupRequest(long requestId, int attempt, long primaryEpoch, PgRequest request)
             implements RequestMessage {
+        /** Marks a copy of a read that another member has not answered in time. */
+        public static final int LATE_READ = 0;
+
         static final int TYPE = 0x0301;
 
         @Override

@@ -9,6 +9,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.StageTimes;
 import io.ashlar.common.StageTimes.Span;
+import io.ashlar.common.data.DeviceClass;
 import io.ashlar.common.trace.SlowLog;
 import io.ashlar.common.trace.Steps;
 import io.ashlar.metadata.failover.FailoverTimers;
@@ -22,6 +23,8 @@ import io.ashlar.replication.group.replica.LayerMaps;
 import io.ashlar.replication.group.replica.PartBlocks;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
+import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
+import io.ashlar.replication.latency.DeviceHangs;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.GroupMessage.ReadLeaseGrant;
 import io.ashlar.replication.wire.GroupMessage.ReadLeaseRequest;
@@ -54,8 +57,14 @@ public final class LocalReads {
     private static final long SUSPEND_NANOS = 1_000_000_000L;
 
     /**
-     * After a read, the lease from a primary in another site is renewed for this long, so that the
-     * next read stays in this site.
+     * On flash, a read is forwarded after this time already if the device has made no progress in
+     * it.
+     */
+    private static final long FLASH_STALL_NANOS = 20_000_000L;
+
+    /**
+     * The lease is renewed for this long after a read that should not wait for a grant next time:
+     * one whose primary is in another site, or was late.
      */
     private static final long KEEP_NANOS = 30_000_000_000L;
 
@@ -134,7 +143,11 @@ public final class LocalReads {
     private final long readLeaseNanos;
     private final ArrayDeque<Attempt> attempts = new ArrayDeque<>();
     private boolean keepsLease;
-    private long readNanos;
+    private long keptNanos;
+
+    /** Whether the device stalled a read, and may not have made progress since. */
+    private boolean isStalled;
+
     private boolean isSlow;
     private long slowNanos;
     private @Nullable ReadLease lease;
@@ -168,13 +181,13 @@ public final class LocalReads {
         renewLease();
         Attempt attempt = new Attempt(read, answer);
         Follower.FollowedTerm term = follower.followed();
-        keepsLease =
-                term != null
-                        && group.spansSites()
-                        && !group.view()
-                                .siteOf(term.primary.node())
-                                .equals(group.view().siteOf(environment.self().node()));
-        readNanos = attempt.beganNanos;
+        if (term != null
+                && group.spansSites()
+                && !group.view()
+                        .siteOf(term.primary.node())
+                        .equals(group.view().siteOf(environment.self().node()))) {
+            keepLease();
+        }
         BlockRange range = PartBlocks.of(read.chunk(), read.offset(), read.length());
         BlockCipher cipher = mayRead() ? cipher(read, range) : null;
         if (cipher == null || isUndecided(range) || isSuspended(attempt.beganNanos)) {
@@ -217,6 +230,12 @@ public final class LocalReads {
                 });
     }
 
+    /** Keeps renewing the read lease for a while, also without reads. */
+    public void keepLease() {
+        keepsLease = true;
+        keptNanos = environment.clock().nanos();
+    }
+
     /**
      * Reports the corruption. The primary serves the read from its own replica and would not detect
      * it.
@@ -239,12 +258,22 @@ public final class LocalReads {
 
     private boolean isSuspended(long nowNanos) {
         isSlow = isSlow && nowNanos - slowNanos < SUSPEND_NANOS;
-        return isSlow;
+        isStalled = isStalled && isDeviceStalled();
+        return isSlow || isStalled;
+    }
+
+    private boolean isDeviceStalled() {
+        return replica.device().stalledNanos() > FLASH_STALL_NANOS
+                && DeviceHangs.classOf(group.view(), environment.self().node(), replica.device())
+                        != DeviceClass.HDD;
     }
 
     /** Forwards reads that have timed out, and renews a lease that is kept. */
     public void onTick(long nowNanos) {
-        keepsLease &= nowNanos - readNanos < KEEP_NANOS;
+        // Commits would wait for the lease of a member that leaves.
+        keepsLease &=
+                nowNanos - keptNanos < KEEP_NANOS
+                        && !environment.handOvers().isAt(ShutdownStage.ANNOUNCED);
         if (keepsLease) {
             renewLease();
         }
@@ -254,11 +283,21 @@ public final class LocalReads {
             attempts.removeFirst().end(null);
             forgetEnded();
         }
+        if (!attempts.isEmpty()
+                && nowNanos - attempts.getFirst().beganNanos > FLASH_STALL_NANOS
+                && isDeviceStalled()) {
+            isStalled = true;
+            forwardAll();
+        }
     }
 
     /** Forwards the reads in flight. */
     public void close() {
         keepsLease = false;
+        forwardAll();
+    }
+
+    private void forwardAll() {
         while (!attempts.isEmpty()) {
             attempts.removeFirst().end(null);
         }
