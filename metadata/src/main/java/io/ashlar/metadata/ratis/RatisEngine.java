@@ -407,7 +407,10 @@ public final class RatisEngine implements ConsensusEngine {
         present.resumeElections();
         present.repairLeader(TRANSFER_TIMEOUT);
         checkPeers(present);
-        wrongRoleChecks = present.hasWrongRole() ? wrongRoleChecks + 1 : 0;
+        // Without a leader, the configuration that gives the vote may never be known as committed.
+        boolean hasWrongRole =
+                present.hasWrongRole() || (present.withholdsVote() && !status().isInTouch());
+        wrongRoleChecks = hasWrongRole ? wrongRoleChecks + 1 : 0;
         if (wrongRoleChecks >= WRONG_ROLE_CHECKS) {
             restart(
                     present.isVoter()

@@ -125,6 +125,7 @@ final class RatisRun implements AutoCloseable {
             adapter.useCommitIndex(() -> division.getRaftLog().getLastCommittedIndex());
             beforeStart.run();
             server.start();
+            NewVoter.startAsFollower(division);
             LeaderClient leaders =
                     new LeaderClient(properties, RaftTls.parameters(config), division);
             complete = true;
@@ -242,6 +243,12 @@ final class RatisRun implements AutoCloseable {
         }
         RaftPeerRole role = division.getInfo().getCurrentRole();
         return role == RaftPeerRole.LISTENER ? isVoter() : isListener();
+    }
+
+    /** Whether this node runs as a listener, although its log gives it a vote. */
+    boolean withholdsVote() {
+        return division.getInfo().getCurrentRole() == RaftPeerRole.LISTENER
+                && NewVoter.isNamed(division);
     }
 
     private RaftPeerId self() {
