@@ -1,6 +1,7 @@
 package io.ashlar.metadata;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
@@ -52,6 +53,11 @@ public interface MetadataClient {
 
     /** Whether the engine has had recent contact with a leader. */
     boolean isInTouch();
+
+    /** That contact in detail. Does not block. */
+    default LeaderContact leaderContact() {
+        return LeaderContact.FOLLOWING;
+    }
 
     /**
      * Whether this node is the Raft leader, and its view has all that earlier leaders committed.

@@ -7,6 +7,7 @@ import io.ashlar.metadata.cluster.rules.UpgradeRules;
 import io.ashlar.metadata.engine.ConsensusEngine;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.EngineStatus;
+import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.engine.LocalEngine;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import io.ashlar.metadata.engine.Voter;
@@ -370,6 +371,11 @@ public final class MetadataServer implements AutoCloseable {
         @Override
         public boolean isLeader() {
             return engine.isCaughtUpLeader();
+        }
+
+        @Override
+        public LeaderContact leaderContact() {
+            return engine.leaderContact();
         }
 
         @Override

@@ -22,6 +22,10 @@ public record PgRules(Set<Rule> off) {
         LEASE_WITHHELD,
         /** A node that reports itself isolated gets no lease, and others take over from it. */
         DEAF_IS_SILENT,
+        /** A node that announces the release of its leases no longer serves under them. */
+        RELEASE_ENDS_LEASES,
+        /** A node that lacks Raft while the cluster has it counts as isolated. */
+        RAFTLESS_IS_ISOLATED,
         /** An isolated node removes no member and requests no takeover. */
         DEAF_JUDGES_NOBODY,
         /**

@@ -14,17 +14,18 @@ import java.util.TreeMap;
  * Transfers the leadership of the modelled log as {@link io.ashlar.metadata.healing.VoterLoop} does
  * that of Raft.
  */
-final class LeaderTransfers {
+public final class LeaderTransfers {
     private static final long TICK_NANOS = 250 * SimWorld.MILLI;
     private final SimulatedCluster cluster;
     private final Map<NodeId, IsolatedLeader> isolated = new TreeMap<>();
     private final Map<NodeId, IsolatedLeader> worse = new TreeMap<>();
 
-    LeaderTransfers(SimulatedCluster cluster) {
+    public LeaderTransfers(SimulatedCluster cluster) {
         this.cluster = cluster;
     }
 
-    void tick() {
+    /** Checks now, and from then on periodically. */
+    public void tick() {
         NodeId leader = cluster.log().leader();
         for (SimNode node : cluster.simNodes()) {
             SimNode.Life life = node.life();
@@ -48,10 +49,15 @@ final class LeaderTransfers {
                         .filter(other -> isLeader && reaches(self, other))
                         .toList();
         isolated.computeIfAbsent(self, IsolatedLeader::new)
-                .check(choice.forIsolated(cluster.nodes()), isLeader, life.program().isDeaf(), now)
+                .check(
+                        choice.forIsolated(cluster.nodes()),
+                        isLeader,
+                        life.program().groups() instanceof ReplicationNode node
+                                && node.isUnfitToLead(),
+                        now)
                 .or(() ->
                         worse.computeIfAbsent(self, IsolatedLeader::new)
-                                .check(better, isLeader, !better.isEmpty(), now))
+                                .checkSuccessors(better, isLeader, choice.links(), now))
                 .filter(to -> reaches(self, to))
                 .ifPresent(cluster.log()::handOver);
     }

@@ -3,6 +3,7 @@ package io.ashlar.simulation;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.healing.ControlLoop;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The production placement groups, driven by a simulated owner. */
@@ -40,6 +42,8 @@ public final class ReplicationProgram implements NodeProgram {
     private final PgRules rules;
     private final ReplicationSettings settings;
     private final @Nullable HealingRules healing;
+    private Duration loopTick = LOOP_TICK;
+    private Predicate<ProcessId> warmsUp = _ -> false;
     private boolean measuresLatency;
     private boolean scrubsOnRequest;
     private BiFunction<SimProcess, SimMetadata, ExternalImages> images =
@@ -69,6 +73,18 @@ public final class ReplicationProgram implements NodeProgram {
     /** Gives the nodes the shipped scrub schedule, of days. Call before the first node starts. */
     public ReplicationProgram scrubbingOnRequest() {
         scrubsOnRequest = true;
+        return this;
+    }
+
+    /** Sets the control loop's interval. Call before the first node starts. */
+    public ReplicationProgram withLoopTick(Duration tick) {
+        loopTick = tick;
+        return this;
+    }
+
+    /** Makes these processes warm up until a group needs them. */
+    public ReplicationProgram warmingUp(Predicate<ProcessId> processes) {
+        warmsUp = processes;
         return this;
     }
 
@@ -167,6 +183,9 @@ public final class ReplicationProgram implements NodeProgram {
         return new Running() {
             @Override
             public void begin() {
+                if (warmsUp.test(process.id())) {
+                    node.joinDelay().begin();
+                }
                 node.start();
                 if (measuresLatency) {
                     node.latencies().start(Map::of); // bandwidth is not simulated
@@ -182,7 +201,7 @@ public final class ReplicationProgram implements NodeProgram {
                                     node::isReachable,
                                     node::links,
                                     ControlLoop.byForce(metadata, shard),
-                                    LOOP_TICK,
+                                    loopTick,
                                     healing)
                             .start();
                 }

@@ -14,6 +14,7 @@ import io.ashlar.iscsi.session.SessionRegistry;
 import io.ashlar.iscsi.session.TargetContext;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.Connectivity;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.simulation.world.SimMetadata;
 import io.ashlar.simulation.world.SimProcess;
@@ -86,7 +87,7 @@ public final class VolumeProgram implements NodeProgram {
                         groups.groups(),
                         metadata,
                         () -> ClusterKeys.NONE, // no host here has a secret
-                        groups::isDeaf,
+                        (Connectivity) groups.groups(),
                         groups::links,
                         () -> 100, // no simulated host queries free space
                         VolumeSettings.defaults(),

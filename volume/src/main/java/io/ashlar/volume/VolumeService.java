@@ -20,6 +20,11 @@ public interface VolumeService {
      */
     boolean isReady();
 
+    /** Whether this node is ready, and not isolated. Otherwise a front end refuses logins. */
+    default boolean acceptsHosts() {
+        return isReady();
+    }
+
     /** Returns the cluster's identity. Hosts see one cluster as one array. */
     UUID clusterId();
 

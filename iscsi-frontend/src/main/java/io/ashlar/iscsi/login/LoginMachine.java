@@ -32,7 +32,7 @@ public final class LoginMachine {
 
     /** The target properties that a login needs. */
     public interface Target {
-        /** Whether the target accepts logins yet. */
+        /** Whether the target accepts logins now. */
         boolean isReady();
 
         String name();
@@ -86,7 +86,7 @@ public final class LoginMachine {
                 return refuse(
                         request,
                         LoginStatus.SERVICE_UNAVAILABLE,
-                        "this node has not caught up with the cluster yet");
+                        "this node is isolated, or has not caught up with the cluster yet");
             }
             if (request.versionMin() > 0) {
                 return refuse(

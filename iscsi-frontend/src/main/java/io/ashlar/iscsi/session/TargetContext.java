@@ -33,7 +33,7 @@ public record TargetContext(
         implements LoginMachine.Target {
     @Override
     public boolean isReady() {
-        return volumes.isReady();
+        return volumes.acceptsHosts();
     }
 
     @Override

@@ -71,6 +71,11 @@ public interface ConsensusEngine extends AutoCloseable {
      */
     boolean isFollowing(NodeId node);
 
+    /** Does not block. */
+    default LeaderContact leaderContact() {
+        return LeaderContact.FOLLOWING;
+    }
+
     /** Stops the engine. The state machine gets no calls after this returns. */
     @Override
     void close();

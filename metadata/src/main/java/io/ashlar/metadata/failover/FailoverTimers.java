@@ -9,6 +9,7 @@ public enum FailoverTimers {
     FAST(100, 400, 500);
 
     private static final long MILLI = 1_000_000L;
+    private static final long SILENCE_NANOS_MAX = 1_000 * MILLI;
 
     private final long heartbeatNanos;
     private final long leaseNanos;
@@ -36,6 +37,13 @@ public enum FailoverTimers {
      */
     public long graceNanos() {
         return graceNanos;
+    }
+
+    /**
+     * After this time without heartbeats, a node reports a peer as unheard, or itself as isolated.
+     */
+    public long silenceNanos() {
+        return Math.min(leaseNanos, SILENCE_NANOS_MAX);
     }
 
     /**

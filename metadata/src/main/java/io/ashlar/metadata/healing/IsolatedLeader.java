@@ -1,6 +1,7 @@
 package io.ashlar.metadata.healing;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.planning.Links;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import java.util.TreeSet;
  */
 public final class IsolatedLeader {
     /** A brief outage should cost less than an election. */
-    static final Duration GRACE = Duration.ofSeconds(1);
+    static final Duration GRACE = Duration.ofMillis(500);
 
     /** After this time all voters are tried again. */
     static final Duration ROUND = Duration.ofSeconds(30);
@@ -41,6 +42,21 @@ public final class IsolatedLeader {
      */
     public Optional<NodeId> check(
             List<NodeId> voters, boolean leads, boolean isIsolated, long nowNanos) {
+        return check(voters, leads, isIsolated, GRACE, nowNanos);
+    }
+
+    /**
+     * The same for a leader that has better successors. A broken link has already been confirmed,
+     * and the node at its other end can change nothing, so there is no grace period then.
+     */
+    public Optional<NodeId> checkSuccessors(
+            List<NodeId> successors, boolean leads, Links links, long nowNanos) {
+        Duration grace = links.missing(self).isEmpty() ? GRACE : Duration.ZERO;
+        return check(successors, leads, !successors.isEmpty(), grace, nowNanos);
+    }
+
+    private Optional<NodeId> check(
+            List<NodeId> voters, boolean leads, boolean isIsolated, Duration grace, long nowNanos) {
         if (!isIsolated) {
             wasConnected = true;
             asked.clear();
@@ -50,7 +66,7 @@ public final class IsolatedLeader {
         if (isolatedSinceNanos == Long.MAX_VALUE) {
             isolatedSinceNanos = nowNanos;
         }
-        if (!leads || !wasConnected || nowNanos - isolatedSinceNanos < GRACE.toNanos()) {
+        if (!leads || !wasConnected || nowNanos - isolatedSinceNanos < grace.toNanos()) {
             return Optional.empty();
         }
         if (!asked.isEmpty() && nowNanos - roundNanos >= ROUND.toNanos()) {

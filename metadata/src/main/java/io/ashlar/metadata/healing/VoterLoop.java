@@ -62,8 +62,8 @@ public final class VoterLoop {
     /**
      * @param isReachable whether a process has responded recently
      * @param hasRespondedWithin the same, within a given time
-     * @param isIsolated whether this node is isolated, by the lease time. Its peers start to take
-     *     over a grace period later, and need a leader that receives their requests by then
+     * @param isIsolated whether other nodes' requests would not reach this node. They soon take
+     *     over its roles, and need a leader that receives their requests by then
      * @param links the broken links between nodes
      */
     public VoterLoop(
@@ -126,7 +126,7 @@ public final class VoterLoop {
                         clock.nanos())
                 .ifPresent(to -> {
                     LOG.warn(
-                            "{} is the Raft leader but receives from no majority of the voters, and transfers leadership to {}; check the network towards this node",
+                            "{} is the Raft leader but a majority of the voters does not reach it, and transfers leadership to {}; check the network towards this node",
                             self,
                             to);
                     await("the hand-over to " + to, server.transferLeadership(to));
@@ -143,7 +143,7 @@ public final class VoterLoop {
                                 .filter(this::canLead)
                                 .toList()
                         : List.of();
-        worse.check(successors, isLeader, !successors.isEmpty(), clock.nanos())
+        worse.checkSuccessors(successors, isLeader, choice.links(), clock.nanos())
                 .ifPresent(to -> {
                     if (choice.links().isSlow(self) || !choice.links().missing(self).isEmpty()) {
                         LOG.warn(

@@ -28,6 +28,7 @@ final class LinkProbes implements AutoCloseable {
     private final Function<NodeId, Optional<String>> addresses;
     private final Consumer<NodeId> onHealed;
     private final Map<NodeId, Thread> threads = new ConcurrentHashMap<>();
+    private final Set<NodeId> down = ConcurrentHashMap.newKeySet();
     private volatile Set<NodeId> members = Set.of();
     private volatile Set<NodeId> inUse = Set.of();
     private volatile boolean isClosed;
@@ -53,13 +54,21 @@ final class LinkProbes implements AutoCloseable {
         }
     }
 
+    /** Whether the last probe of a peer has failed. */
+    boolean isDown(NodeId peer) {
+        return down.contains(peer);
+    }
+
     private void run(NodeId peer) {
         boolean isDown = false;
         try {
             while (!isClosed && (isDown ? members : inUse).contains(peer)) {
                 boolean wasDown = isDown;
                 isDown = addresses.apply(peer).filter(LinkProbes::accepts).isEmpty();
-                if (wasDown && !isDown) {
+                if (isDown) {
+                    down.add(peer);
+                } else if (wasDown) {
+                    down.remove(peer);
                     onHealed.accept(peer);
                 }
                 Thread.sleep(isDown ? INTERVAL_DOWN_MILLIS : INTERVAL_UP_MILLIS);
@@ -67,6 +76,7 @@ final class LinkProbes implements AutoCloseable {
         } catch (InterruptedException _) {
             // Closed.
         } finally {
+            down.remove(peer);
             threads.remove(peer);
         }
     }

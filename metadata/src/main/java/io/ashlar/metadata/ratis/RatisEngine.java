@@ -5,6 +5,7 @@ import io.ashlar.metadata.engine.ConsensusEngine;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.EngineStatus;
+import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.ratis.server.StaleLog;
@@ -325,6 +326,11 @@ public final class RatisEngine implements ConsensusEngine {
     @Override
     public void onRegistered(Map<NodeId, String> raftAddresses) {
         onWatchdog(() -> addresses.onRegistered(raftAddresses));
+    }
+
+    @Override
+    public LeaderContact leaderContact() {
+        return Statuses.leaderContact(run.division(), probes::isDown);
     }
 
     @Override

@@ -3,11 +3,16 @@ package io.ashlar.metadata.ratis;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.EngineStatus;
 import io.ashlar.metadata.engine.EngineStatus.Role;
+import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.engine.Voter;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -17,6 +22,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.LifeCycle;
 
 /** Derives the engine's status from Ratis. */
 final class Statuses {
@@ -97,6 +103,53 @@ final class Statuses {
                 && info.getLeaderId() != null
                 && role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs()
                         <= silenceMillisMax;
+    }
+
+    /** An engine that is restarting, as after a change of its vote, reports no problem. */
+    static LeaderContact leaderContact(RaftServer.Division division, Predicate<NodeId> isDown) {
+        DivisionInfo info = division.getInfo();
+        if (info.getLifeCycleState() != LifeCycle.State.RUNNING) {
+            return LeaderContact.FOLLOWING;
+        }
+        RoleInfoProto role = info.getRoleInfoProto();
+        if (role.hasLeaderInfo()) {
+            return contactOfLeader(division, role, isDown);
+        }
+        RaftPeerId leader = info.getLeaderId();
+        if (!role.hasFollowerInfo() || leader == null) {
+            return LeaderContact.NO_LEADER;
+        }
+        long silenceMillis = role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();
+        return new LeaderContact(
+                false,
+                TimeUnit.MILLISECONDS.toNanos(silenceMillis),
+                !isDown.test(Peers.node(leader)));
+    }
+
+    private static LeaderContact contactOfLeader(
+            RaftServer.Division division, RoleInfoProto role, Predicate<NodeId> isDown) {
+        Map<NodeId, Long> silenceMillis = new HashMap<>();
+        silenceMillis.put(Peers.node(division.getId()), 0L);
+        for (ServerRpcProto follower : role.getLeaderInfo().getFollowerInfoList()) {
+            silenceMillis.put(
+                    Peers.node(RaftPeerId.valueOf(follower.getId().getId())),
+                    follower.getLastRpcElapsedTimeMs());
+        }
+        List<NodeId> voters =
+                division.getRaftConf().getCurrentPeers().stream()
+                        .map(voter -> Peers.node(voter.getId()))
+                        .toList();
+        long ofMajority =
+                voters.stream()
+                        .mapToLong(voter -> silenceMillis.getOrDefault(voter, Long.MAX_VALUE))
+                        .sorted()
+                        .skip(voters.size() / 2)
+                        .findFirst()
+                        .orElse(0);
+        return new LeaderContact(
+                true,
+                TimeUnit.MILLISECONDS.toNanos(ofMajority),
+                2 * voters.stream().filter(isDown).count() < voters.size());
     }
 
     /** On the leader: itself, and the voters and listeners that have replied recently. */

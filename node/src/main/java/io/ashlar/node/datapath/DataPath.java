@@ -128,7 +128,7 @@ public final class DataPath {
                         groups,
                         node.metadata,
                         shared.keys::keys,
-                        groups::isIsolated,
+                        groups,
                         groups::links,
                         groups::freePercent,
                         MemoryShares.volumes()

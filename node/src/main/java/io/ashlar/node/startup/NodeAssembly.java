@@ -370,7 +370,7 @@ public final class NodeAssembly implements AutoCloseable {
                         configuration.node(),
                         groups::isReachable,
                         (process, within) -> groups.isReachable(process, within.toNanos()),
-                        groups::isIsolated,
+                        groups::isUnfitToLead,
                         groups::links,
                         groups::sides);
         opened("votes", votes.start()::run);

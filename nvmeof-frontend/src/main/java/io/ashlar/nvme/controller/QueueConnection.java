@@ -246,8 +246,12 @@ public final class QueueConnection {
                     Status.CONNECT_INVALID_PARAMETERS,
                     ConnectRequest.QUEUE_SIZE,
                     "queue of " + request.queueEntries() + " entries");
-        } else if (!target.volumes().isReady()) {
-            refuse(entry, Status.CONNECT_CONTROLLER_BUSY, 0, "this node does not serve yet");
+        } else if (!target.volumes().acceptsHosts()) {
+            refuse(
+                    entry,
+                    Status.CONNECT_CONTROLLER_BUSY,
+                    0,
+                    "this node is isolated, or does not serve yet");
         } else {
             connect(entry, request);
         }

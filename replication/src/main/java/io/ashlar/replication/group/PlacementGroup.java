@@ -508,6 +508,12 @@ public final class PlacementGroup {
         if (!proposals.isEmpty() || primaryMember == null || epoch > current.epoch()) {
             return;
         }
+        // A request that cannot commit would keep a running primary without a lease when it
+        // recovers.
+        if (!environment.raft().hasContact()
+                && environment.leases().isIsolated(primaryMember.process())) {
+            return;
+        }
         // The isolation check comes late because it is expensive: it reads Raft's files.
         if (environment.leases().mayTakeOver(primaryMember.process(), configSinceNanos)
                 && !environment.suspendsFailureDetection()

@@ -48,6 +48,10 @@ public final class Leases {
         List<DeviceId> nextLowDevices = List.of();
 
         boolean isolated;
+
+        /** Whether it has released its leases since the last one that it was granted. */
+        boolean hasReleased;
+
         long answeredNanos = NEVER;
         int takeovers;
         boolean leaving;
@@ -60,6 +64,12 @@ public final class Leases {
     private final ProcessId self;
     private final Map<ProcessId, Peer> peers = new HashMap<>();
     private final Map<NodeId, Peer> byNode = new HashMap<>();
+
+    /** When all leases of this process end at the latest. */
+    private long endNanos = NEVER;
+
+    /** Heartbeats that were sent before this time give no lease. */
+    private long releasedNanos = NEVER;
 
     public Leases(ProcessId self, Clock clock, Supplier<FailoverTimers> timers, PgRules rules) {
         this.self = self;
@@ -95,6 +105,7 @@ public final class Leases {
             configIndex = HeartbeatReply.NO_LEASE;
         } else {
             peer.answeredNanos = clock.nanos();
+            peer.hasReleased = false;
         }
         return Optional.of(
                 new HeartbeatReply(
@@ -141,13 +152,41 @@ public final class Leases {
             return false;
         }
         long now = clock.nanos() + forNanos;
+        if (endNanos != NEVER && now - endNanos >= 0) {
+            return false;
+        }
         for (Answer answer : peer.answers) {
             if ((answer.configIndex <= viewIndex || !rules.has(Rule.LEASE_INDEX))
+                    && (releasedNanos == NEVER || answer.fromNanos - releasedNanos > 0)
                     && now - answer.fromNanos < timers.get().leaseNanos()) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Shortens all leases of this process, until {@link #cancelEnd}. */
+    synchronized void endAt(long nanos) {
+        endNanos = nanos;
+    }
+
+    synchronized void cancelEnd() {
+        endNanos = NEVER;
+    }
+
+    /** Gives up for good the leases from all heartbeats sent so far. */
+    synchronized void release() {
+        releasedNanos = clock.nanos();
+    }
+
+    /** Ends the grace period of a process that has released its leases. */
+    public synchronized void onReleased(ProcessId from) {
+        peer(from).hasReleased = true;
+    }
+
+    public synchronized boolean hasReleased(ProcessId process) {
+        Peer peer = peers.get(process);
+        return peer != null && peer.hasReleased;
     }
 
     /** Whether the process has answered no heartbeat sent within the last {@code nanos}. */
@@ -197,7 +236,7 @@ public final class Leases {
     }
 
     /** Whether the process's last heartbeat said that it is isolated. */
-    synchronized boolean isIsolated(ProcessId member) {
+    public synchronized boolean isIsolated(ProcessId member) {
         Peer peer = peers.get(member);
         return peer != null && peer.isolated;
     }
@@ -238,6 +277,7 @@ public final class Leases {
             Peer peer = peers.get(process);
             if (peer == null
                     || peer.takeovers > 0
+                    || peer.hasReleased
                     || peer.answeredNanos == NEVER
                     || now - peer.answeredNanos > timers.get().graceNanos() / 2
                     || peer.answers.isEmpty()
@@ -256,7 +296,9 @@ public final class Leases {
 
     private boolean isGraceOver(Peer peer, long sinceNanos) {
         long last = peer.answeredNanos == NEVER ? sinceNanos : peer.answeredNanos;
-        return !rules.has(Rule.GRACE) || clock.nanos() - last > timers.get().graceNanos();
+        return !rules.has(Rule.GRACE)
+                || peer.hasReleased
+                || clock.nanos() - last > timers.get().graceNanos();
     }
 
     /**

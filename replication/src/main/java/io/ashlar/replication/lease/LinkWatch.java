@@ -126,7 +126,7 @@ public final class LinkWatch {
 
     private boolean isHeard(NodeId node) {
         Report report = reports.get(node);
-        return report != null && updatedNanos - report.atNanos < timers.get().leaseNanos();
+        return report != null && updatedNanos - report.atNanos < timers.get().silenceNanos();
     }
 
     private void updateLiveNodes(Collection<NodeId> nodes, long now) {

@@ -16,6 +16,7 @@ import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Sides;
 import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.Connectivity;
 import io.ashlar.replication.EncodedSpace;
 import io.ashlar.replication.ExternalImages;
 import io.ashlar.replication.GroupStatus;
@@ -53,14 +54,17 @@ import io.ashlar.replication.group.shared.VolumeChanges;
 import io.ashlar.replication.latency.LatencyMonitor;
 import io.ashlar.replication.lease.DataLinks;
 import io.ashlar.replication.lease.HistoryWatch;
+import io.ashlar.replication.lease.LeaseRelease;
 import io.ashlar.replication.lease.Leases;
 import io.ashlar.replication.lease.LinkWatch;
+import io.ashlar.replication.lease.RaftWatch;
 import io.ashlar.replication.lease.TieBreak;
 import io.ashlar.replication.local.LocalDevices;
 import io.ashlar.replication.local.LocalGroups;
 import io.ashlar.replication.wire.ForwardMessage.PrepareByReference;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.LeaseMessage;
+import io.ashlar.replication.wire.LeaseMessage.Signal;
 import io.ashlar.replication.wire.RequestMessage;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -80,7 +84,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The constructor registers with the transport. Start the transport next, then call {@link
  * #start}.
  */
-public final class ReplicationNode implements BlockGroups {
+public final class ReplicationNode implements BlockGroups, Connectivity {
     private static final int MERGES_PER_DEVICE_MAX = 2;
     private static final int FILLS_PER_SOURCE_MAX = 4;
 
@@ -99,6 +103,7 @@ public final class ReplicationNode implements BlockGroups {
     private final Leases leases;
     private final LinkWatch links;
     private final DataLinks dataLinks;
+    private final LeaseRelease release;
     private final HistoryWatch histories;
     private final LatencyMonitor latencies;
     private final ReplicationCounters counters = new ReplicationCounters();
@@ -139,6 +144,7 @@ public final class ReplicationNode implements BlockGroups {
         this.firstShard = shards.getFirst();
         this.livenessShard = livenessShard;
         this.leases = new Leases(transport.self(), clock, metadata::timers, rules);
+        this.release = new LeaseRelease(leases, rules);
         this.admission = new RequestAdmission(transport);
         this.clients = new GroupClients(shards, transport, metadata.state());
         this.links = new LinkWatch(transport.self().node(), clock, metadata::timers);
@@ -166,6 +172,7 @@ public final class ReplicationNode implements BlockGroups {
                         leases,
                         new TieBreak(transport.self().node(), clock, metadata, leases),
                         dataLinks,
+                        new RaftWatch(transport.self().node(), clock, metadata),
                         latencies::slowness,
                         counters,
                         new HandOvers(settings.handOversMax()),
@@ -357,11 +364,21 @@ public final class ReplicationNode implements BlockGroups {
         return leases.isLeaving(process);
     }
 
-    /**
-     * Whether this process reaches too few voters to make failure decisions, or to count as alive.
-     */
+    @Override
     public boolean isIsolated() {
         return environment.isIsolated();
+    }
+
+    @Override
+    public boolean staysIsolated(ProcessId process) {
+        return process.equals(environment.self())
+                ? release.staysIsolated()
+                : leases.hasReleased(process);
+    }
+
+    /** Whether the other nodes' requests would not reach this node as Raft leader. */
+    public boolean isUnfitToLead() {
+        return environment.isCutOff() || environment.raft().isUnreachableLeader();
     }
 
     /**
@@ -430,17 +447,26 @@ public final class ReplicationNode implements BlockGroups {
         Set<NodeId> nodes = environment.metadata().state().nodes().keySet();
         Sides sides = sides();
         dataLinks.probe();
+        boolean hasSignals =
+                environment.metadata().state().versions().active() >= Signal.FORMAT_VERSION;
+        if (hasSignals && environment.raft().poll()) {
+            sendToOthers(nodes, Signal.LEADER_WANTED);
+        }
+        boolean isIsolated = environment.isIsolated();
+        boolean isReleased =
+                release.onHeartbeat(isIsolated, hasSignals, environment.clock().nanos());
         LeaseMessage.Heartbeat heartbeat =
                 new LeaseMessage.Heartbeat(
                         environment.clock().nanos(),
-                        environment.isIsolated(),
+                        isIsolated,
                         environment.handOvers().isAt(ShutdownStage.ANNOUNCED),
                         environment.handOvers().isAt(ShutdownStage.LEAVING_GROUPS),
                         links.update(nodes, sides, dataLinks.broken()));
-        for (NodeId node : nodes) {
-            if (!node.equals(environment.self().node())) {
-                environment.transport().send(Lane.LIVENESS, node, heartbeat);
-            }
+        sendToOthers(nodes, heartbeat);
+        if (isReleased) {
+            sendToOthers(nodes, Signal.LEASES_RELEASED);
+        } else if (release.hasJustBegun()) {
+            livenessShard.schedule(LeaseRelease.DELAY_NANOS, this::sendHeartbeat);
         }
         environment
                 .tieBreak()
@@ -449,6 +475,14 @@ public final class ReplicationNode implements BlockGroups {
                     environment.transport().sendToAll(Lane.LIVENESS, sides.losers(), report);
                     environment.transport().sendToAll(Lane.LIVENESS, sides.winners(), report);
                 });
+    }
+
+    private void sendToOthers(Set<NodeId> nodes, LeaseMessage message) {
+        for (NodeId node : nodes) {
+            if (!node.equals(environment.self().node())) {
+                environment.transport().send(Lane.LIVENESS, node, message);
+            }
+        }
     }
 
     private long newestConfigIndex() {
@@ -485,6 +519,7 @@ public final class ReplicationNode implements BlockGroups {
         public void receive(ProcessId from, PeerMessage message) {
             switch ((LeaseMessage) message) {
                 case LeaseMessage.Heartbeat heartbeat -> onHeartbeat(from, heartbeat);
+                case Signal signal -> onSignal(from, signal);
                 case LeaseMessage.Position position -> onPosition(from, position);
                 case LeaseMessage.Working report ->
                         environment.tieBreak().onReport(from.node(), report);
@@ -518,6 +553,24 @@ public final class ReplicationNode implements BlockGroups {
                             freePercent,
                             dataLinks.deniesLease(from.node()))
                     .ifPresent(answer -> transport.send(Lane.LIVENESS, from.node(), answer));
+        }
+
+        private void onSignal(ProcessId from, Signal signal) {
+            switch (signal) {
+                case LEADER_WANTED -> {
+                    if (environment.raft().onLeaderWanted(from.node())) {
+                        environment
+                                .transport()
+                                .send(Lane.LIVENESS, from.node(), Signal.LEADER_WORKS);
+                    }
+                }
+                case LEADER_WORKS -> environment.raft().onLeaderWorks();
+                case LEASES_RELEASED -> {
+                    if (release.acceptsReleases(environment.clock().nanos())) {
+                        leases.onReleased(from);
+                    }
+                }
+            }
         }
 
         private void onPosition(ProcessId from, LeaseMessage.Position position) {

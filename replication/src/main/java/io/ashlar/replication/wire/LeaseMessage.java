@@ -15,7 +15,7 @@ import java.util.List;
 /** A lease message between two processes, on the liveness lane. */
 public sealed interface LeaseMessage extends PeerMessage {
     int FIRST_TYPE = 0x0201;
-    int LAST_TYPE = 0x0207;
+    int LAST_TYPE = 0x020B;
 
     /**
      * A heartbeat, which requests a reply.
@@ -233,6 +233,46 @@ public sealed interface LeaseMessage extends PeerMessage {
         }
     }
 
+    /** A message without a body. */
+    enum Signal implements LeaseMessage {
+        /** The sender has no contact with a Raft leader, or cannot connect to it. */
+        LEADER_WANTED(0x0209),
+        /** The answer of a leader that has a majority. */
+        LEADER_WORKS(0x020A),
+        /** The sender holds no lease from any earlier heartbeat, and its read leases have ended. */
+        LEASES_RELEASED(0x020B);
+
+        public static final int FORMAT_VERSION = 4;
+
+        private final int type;
+
+        Signal(int type) {
+            this.type = type;
+        }
+
+        @Override
+        public int type() {
+            return type;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(FORMAT_VERSION).wire();
+        }
+
+        @Override
+        public void encode(ByteBuf out) {}
+
+        private static Signal of(int type) {
+            for (Signal signal : values()) {
+                if (signal.type == type) {
+                    return signal;
+                }
+            }
+            throw new WireFormatException("no lease message of type " + type);
+        }
+    }
+
     private static void writeNodes(ByteBuf out, List<NodeId> nodes) {
         out.writeInt(nodes.size());
         nodes.forEach(node -> out.writeShort(node.value()));
@@ -279,7 +319,7 @@ public sealed interface LeaseMessage extends PeerMessage {
             case Working.TYPE -> new Working(readNodes(in));
             case FullDevices.TYPE -> new FullDevices(readDevices(in));
             case LowDevices.TYPE -> new LowDevices(readDevices(in));
-            default -> throw new WireFormatException("no lease message of type " + type);
+            default -> Signal.of(type);
         };
     }
 }

@@ -218,7 +218,7 @@ public final class DirectPath implements HostPath {
     // ---- the front end's side
 
     private void onLogin() {
-        if (!service.isReady()) {
+        if (!service.acceptsHosts()) {
             shard.schedule(100 * SimWorld.MILLI, this::onLogin);
             return;
         }

@@ -77,6 +77,9 @@ public final class Mutants {
         tests.put(FenceRules.Rule.DEAF_IS_SILENT, "DeafNodeTest");
         tests.put(PgRules.Rule.DEAF_IS_SILENT, "DeafNodeTest");
         tests.put(PgRules.Rule.DEAF_JUDGES_NOBODY, "DeafNodeTest");
+        tests.put(PgRules.Rule.RELEASE_ENDS_LEASES, "ProgressTest");
+        tests.put(PgRules.Rule.RAFTLESS_IS_ISOLATED, "ProgressTest");
+        tests.put(FenceRules.Rule.ISOLATION_CLOSES_PATHS, "ProgressTest");
         tests.put(PgRules.Rule.TIE_BREAK, "LayoutsTest");
         tests.put(PgRules.Rule.PROBE_DATA, "BrokenDataLaneTest");
         tests.put(PgRules.Rule.KEEP_NEWER, "RollbackTest");

@@ -1,11 +1,13 @@
 package io.ashlar.simulation.world;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.state.ControlState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,6 +64,12 @@ public final class SimControlLog {
     /** How long a partitioned leader can believe that it still leads. */
     private static final long FORMER_LEAD_NANOS = 4 * SimWorld.SECOND;
 
+    /** How long a leader without a majority keeps its role. */
+    private static final long STEP_DOWN_NANOS = 2 * SimWorld.SECOND;
+
+    /** The longest time until a probe finds that a port is blocked. */
+    private static final long PROBE_NANOS = 1_500 * SimWorld.MILLI;
+
     /** The time after which the leader reports a node as not following. */
     private static final long LOST_NANOS = 4 * SimWorld.SECOND;
 
@@ -73,6 +81,9 @@ public final class SimControlLog {
 
     /** A leader that has lost its majority without noticing; it has no newer entries. */
     private record FormerLeader(NodeId node, int position, long untilNanos) {}
+
+    /** The Raft connections that one node opens to another. */
+    private record RaftLink(NodeId from, NodeId to) {}
 
     private final SimWorld world;
     private final SimNetwork network;
@@ -89,6 +100,8 @@ public final class SimControlLog {
     /** The last position in each node's own copy of the log. */
     private final Map<NodeId, Integer> logEnds = new TreeMap<>();
 
+    private final Map<RaftLink, Long> blockedSinceNanos = new HashMap<>();
+    private long contactNanos;
     private boolean hasRestoredVoter;
     private boolean hasForked;
     private long term = 1;
@@ -188,6 +201,31 @@ public final class SimControlLog {
         }
     }
 
+    /** Blocks the Raft connections that one node opens to another. Its other traffic passes. */
+    public void block(NodeId from, NodeId to) {
+        world.trace("log: block %s -> %s", from, to);
+        blockedSinceNanos.putIfAbsent(new RaftLink(from, to), world.nowNanos());
+    }
+
+    public void unblockAll() {
+        blockedSinceNanos.clear();
+    }
+
+    /** Lets a node count as in touch for this long after its last contact, as the engine does. */
+    public void stayInTouchFor(long nanos) {
+        contactNanos = nanos;
+    }
+
+    long contactNanos() {
+        return contactNanos;
+    }
+
+    private boolean connects(NodeId from, NodeId to) {
+        return network.passesBothWays(from, to)
+                && (blockedSinceNanos.isEmpty()
+                        || !blockedSinceNanos.containsKey(new RaftLink(from, to)));
+    }
+
     /** Whether committed commands were lost. Observers see no states from then on. */
     public boolean hasForked() {
         return hasForked;
@@ -280,8 +318,7 @@ public final class SimControlLog {
 
     /** The running voters that a node reaches, itself included. */
     private Stream<NodeId> electorate(NodeId node) {
-        return voters.keySet().stream()
-                .filter(voter -> takesPart(voter) && network.passesBothWays(node, voter));
+        return voters.keySet().stream().filter(voter -> takesPart(voter) && connects(node, voter));
     }
 
     private boolean takesPart(NodeId node) {
@@ -297,7 +334,7 @@ public final class SimControlLog {
         int reachable = 0;
         for (SimProcess voter : voters.values()) {
             NodeId other = voter.id().node();
-            if (voter.isRunning() && !isStranded(other) && network.passesBothWays(node, other)) {
+            if (voter.isRunning() && !isStranded(other) && connects(node, other)) {
                 reachable++;
             }
         }
@@ -307,7 +344,24 @@ public final class SimControlLog {
     /** Whether the node can talk to a leader that has a majority. */
     boolean isInTouch(NodeId node) {
         NodeId present = leader();
-        return present != null && !isStranded(node) && network.passesBothWays(node, present);
+        return present != null && !isStranded(node) && connects(present, node);
+    }
+
+    LeaderContact contactOf(NodeId node) {
+        NodeId present = leader();
+        if (present != null && isInTouch(node)) {
+            Long blocked = blockedSinceNanos.get(new RaftLink(node, present));
+            return new LeaderContact(
+                    node.equals(present),
+                    0,
+                    blocked == null || world.nowNanos() - blocked < PROBE_NANOS);
+        }
+        FormerLeader last = former;
+        boolean hasRole =
+                last != null
+                        && last.node.equals(node)
+                        && world.nowNanos() < last.untilNanos - FORMER_LEAD_NANOS + STEP_DOWN_NANOS;
+        return hasRole ? new LeaderContact(true, Long.MAX_VALUE, true) : LeaderContact.NO_LEADER;
     }
 
     /** Whether the node's requests reach a leader that has a majority. */
@@ -315,6 +369,7 @@ public final class SimControlLog {
         NodeId present = leader();
         return isInTouch(node)
                 && present != null
+                && connects(node, present)
                 && (present.equals(node) || network.deafForNanos(present) == 0);
     }
 

@@ -2,6 +2,7 @@ package io.ashlar.simulation.world;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
@@ -42,6 +43,7 @@ public final class SimMetadata implements MetadataClient {
     private boolean isStranded;
     private boolean following;
     private long frozenUntilNanos;
+    private long inTouchUntilNanos;
 
     SimMetadata(SimControlLog log, SimProcess process, int position) {
         this.log = log;
@@ -211,7 +213,17 @@ public final class SimMetadata implements MetadataClient {
 
     @Override
     public boolean isInTouch() {
-        return log.isInTouch(process.id().node());
+        long now = process.world().nowNanos();
+        if (log.isInTouch(process.id().node())) {
+            inTouchUntilNanos = now + log.contactNanos();
+            return true;
+        }
+        return now < inTouchUntilNanos;
+    }
+
+    @Override
+    public LeaderContact leaderContact() {
+        return log.contactOf(process.id().node());
     }
 
     @Override

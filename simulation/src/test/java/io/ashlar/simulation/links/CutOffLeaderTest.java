@@ -56,14 +56,18 @@ final class CutOffLeaderTest {
                                         .from(HostStyle.NVME_WITH_ABORT)
                                         .busy(8, 10 * SimWorld.MILLI, 0.5, 5 * SimWorld.MILLI))
                         .with(drawn.log().with(flaw));
+        // The owner must still serve its hosts when it has been replaced.
         SimulatedCluster cluster =
                 new SimulatedCluster(
                         seed,
                         options,
                         new VolumeProgram(
                                 new ReplicationProgram(
-                                        PgRules.ALL, ReplicationProgram.settings(seed)),
-                                FenceRules.ALL,
+                                        PgRules.without(
+                                                PgRules.Rule.DEAF_IS_SILENT,
+                                                PgRules.Rule.RELEASE_ENDS_LEASES),
+                                        ReplicationProgram.settings(seed)),
+                                FenceRules.without(FenceRules.Rule.ISOLATION_CLOSES_PATHS),
                                 SessionRules.ALL),
                         false);
         SimWorld world = cluster.world();

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ public final class OwnershipSupervisor {
     private final Shard shard;
     private final MetadataClient metadata;
     private final BooleanSupplier isIsolated;
+    private final Predicate<ProcessId> staysIsolated;
     private final Supplier<Links> links;
     private final Liveness liveness;
     private final VolumeSettings settings;
@@ -56,6 +58,7 @@ public final class OwnershipSupervisor {
             Shard shard,
             MetadataClient metadata,
             BooleanSupplier isIsolated,
+            Predicate<ProcessId> staysIsolated,
             Supplier<Links> links,
             Liveness liveness,
             VolumeSettings settings) {
@@ -63,6 +66,7 @@ public final class OwnershipSupervisor {
         this.shard = shard;
         this.metadata = metadata;
         this.isIsolated = isIsolated;
+        this.staysIsolated = staysIsolated;
         this.links = links;
         this.liveness = liveness;
         this.settings = settings;
@@ -164,6 +168,9 @@ public final class OwnershipSupervisor {
                 > settings.ownerSilenceMax().toNanos()) {
             return "its node does not follow the control log";
         }
+        if (staysIsolated.test(owner)) {
+            return "its node is isolated";
+        }
         long silent = liveness.silentNanos(owner);
         return silent > silenceMaxNanos() ? "silent for " + silent / 1_000_000 + " ms" : null;
     }
@@ -188,6 +195,7 @@ public final class OwnershipSupervisor {
             if (!node.takesVolumes()
                     || node.process().equals(volume.owner())
                     || !liveness.isHeard(node.process(), silenceMaxNanos())
+                    || staysIsolated.test(node.process())
                     || lostSinceNanos.containsKey(node.id())) {
                 continue;
             }

@@ -16,6 +16,8 @@ public record FenceRules(Set<Rule> off) {
     public enum Rule {
         /** An isolated node sends no tickets, and moves no volume ("One owner"). */
         DEAF_IS_SILENT,
+        /** A node that stays isolated closes its hosts' connections ("Isolated nodes"). */
+        ISOLATION_CLOSES_PATHS,
         /** A volume's owner must reach the primaries of its groups ("Broken links"). */
         LINKED_OWNERS,
         /** A new owner serves only when every group has its access epoch ("Access epochs"). */

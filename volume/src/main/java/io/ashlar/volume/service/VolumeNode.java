@@ -24,6 +24,7 @@ import io.ashlar.metadata.state.ControllerRanges;
 import io.ashlar.metadata.state.Topology;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.Connectivity;
 import io.ashlar.replication.MessageFamily;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PeerTransport;
@@ -59,6 +60,7 @@ import io.ashlar.volume.paths.ChangeWatch;
 import io.ashlar.volume.paths.Liveness;
 import io.ashlar.volume.paths.OwnershipSupervisor;
 import io.ashlar.volume.paths.Paths;
+import io.ashlar.volume.paths.Readiness;
 import io.ashlar.volume.paths.SpaceWatch;
 import io.ashlar.volume.rules.FenceRules;
 import io.ashlar.volume.rules.FenceRules.Rule;
@@ -125,6 +127,7 @@ public final class VolumeNode {
     private final LatencyControl latencies;
     private final Ingresses ingresses;
     private final Liveness liveness;
+    private final Readiness readiness;
     private final SpaceWatch spaceWatch;
     private final OwnershipSupervisor supervisor;
     private final VolumeService service = new Service();
@@ -134,7 +137,7 @@ public final class VolumeNode {
     private final VolumeStatistics statistics = new VolumeStatistics();
     private final Certificates certificates = new Certificates();
     private long tickNanos;
-    private volatile boolean hasCaughtUp;
+
     private volatile boolean isStopped;
 
     /** Cancels each loop's view watch. Added by that loop. */
@@ -148,8 +151,6 @@ public final class VolumeNode {
      * @param transport not started yet
      * @param groups access to the groups of the whole cluster
      * @param keys the cluster keys, which encrypt host secrets and copy point keys
-     * @param isIsolated whether this node is isolated, and so must neither detect failures nor
-     *     count as live
      * @param links the broken links between nodes
      * @param freePercent see {@link SpaceEstimate#freePercent}
      */
@@ -163,7 +164,7 @@ public final class VolumeNode {
             BlockGroups groups,
             MetadataClient metadata,
             Supplier<ClusterKeys> keys,
-            BooleanSupplier isIsolated,
+            Connectivity connectivity,
             Supplier<Links> links,
             IntSupplier freePercent,
             VolumeSettings settings) {
@@ -177,7 +178,7 @@ public final class VolumeNode {
                 groups,
                 metadata,
                 keys,
-                isIsolated,
+                connectivity,
                 links,
                 freePercent,
                 settings,
@@ -199,7 +200,7 @@ public final class VolumeNode {
             BlockGroups groups,
             MetadataClient metadata,
             Supplier<ClusterKeys> keys,
-            BooleanSupplier isIsolated,
+            Connectivity connectivity,
             Supplier<Links> links,
             IntSupplier freePercent,
             VolumeSettings settings,
@@ -212,7 +213,7 @@ public final class VolumeNode {
         this.transport = transport;
         this.metadata = metadata;
         this.keys = keys;
-        this.isIsolated = () -> isIsolated.getAsBoolean() && rules.has(Rule.DEAF_IS_SILENT);
+        this.isIsolated = () -> connectivity.isIsolated() && rules.has(Rule.DEAF_IS_SILENT);
         Supplier<Links> known = () -> rules.has(Rule.LINKED_OWNERS) ? links.get() : Links.INTACT;
         this.freePercent = freePercent;
         this.settings = settings;
@@ -265,10 +266,22 @@ public final class VolumeNode {
                             metadata));
         }
         this.ingresses = new Ingresses(loops.stream().map(VolumeLoop::ingress).toList());
+        this.readiness =
+                new Readiness(
+                        self, shard, metadata, connectivity, rules, loops.getFirst().ingress());
         this.spaceWatch = new SpaceWatch(loops.getFirst().ingress(), settings.lowSpacePercent());
         this.supervisor =
                 new OwnershipSupervisor(
-                        clock, shard, metadata, this.isIsolated, known, liveness, settings);
+                        clock,
+                        shard,
+                        metadata,
+                        this.isIsolated,
+                        process ->
+                                connectivity.staysIsolated(process)
+                                        && rules.has(Rule.DEAF_IS_SILENT),
+                        known,
+                        liveness,
+                        settings);
         this.tickNanos = clock.nanos();
         transport.register(Lane.DATA, new DataFamily());
         transport.register(Lane.LIVENESS, new LivenessFamily());
@@ -304,10 +317,7 @@ public final class VolumeNode {
                             watches.add(
                                     metadata.watch(loop.shard(), view -> onView(number, view))));
         }
-        shard.execute(() -> {
-            catchUp();
-            onTimer();
-        });
+        shard.execute(this::onTimer);
     }
 
     /** Stops the timers and watches, for a graceful shutdown. May be called from any thread. */
@@ -320,19 +330,6 @@ public final class VolumeNode {
                         watches.clear();
                     });
         }
-    }
-
-    private void catchUp() {
-        metadata.readBarrier(
-                shard,
-                index -> {
-                    if (index >= 0) {
-                        hasCaughtUp = true;
-                        LOG.info("{} has caught up with index {}", self, index);
-                    } else if (!isStopped) {
-                        shard.schedule(settings.busyRetry().toNanos(), this::catchUp);
-                    }
-                });
     }
 
     /** Runs on the given loop. */
@@ -373,6 +370,7 @@ public final class VolumeNode {
         for (VolumeLoop loop : loops.subList(1, loops.size())) {
             loop.shard().execute(loop::onTimer);
         }
+        readiness.onTimer();
         supervisor.onTimer();
         spaceWatch.check(freePercent.getAsInt());
     }
@@ -569,11 +567,12 @@ public final class VolumeNode {
     private final class Service implements VolumeService {
         @Override
         public boolean isReady() {
-            if (!hasCaughtUp) {
-                return false;
-            }
-            NodeRecord node = metadata.state().nodes().get(self.node());
-            return node != null && node.process().equals(self);
+            return readiness.isReady();
+        }
+
+        @Override
+        public boolean acceptsHosts() {
+            return readiness.acceptsHosts();
         }
 
         @Override

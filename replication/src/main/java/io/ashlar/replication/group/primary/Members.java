@@ -185,6 +185,7 @@ final class Members {
                 && !member.failed
                 && member.durable >= committed
                 && group.isRegistered(member.process)
+                && !environment.leases().hasReleased(member.process)
                 && !environment.leases().isLeaving(member.process)
                 && isWritable(member)
                 && nowNanos - member.freshNanos >= environment.settings().stableNanos();
@@ -212,6 +213,14 @@ final class Members {
                     || (hangs && !environment.suspendsFailureDetection())
                     || (silent && !environment.suspendsFailureDetection())
                     || group.isGone(member.process)) {
+                lost.add(member.process.node());
+            }
+        }
+        for (SecondaryState member : secondaries.values()) {
+            // An isolated member may still store entries, which is better than too few members.
+            if (environment.leases().hasReleased(member.process)
+                    && secondaries.size() - lost.size() >= group.inSyncMin()
+                    && !environment.suspendsFailureDetection()) {
                 lost.add(member.process.node());
             }
         }

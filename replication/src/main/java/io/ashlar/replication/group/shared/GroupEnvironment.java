@@ -8,7 +8,11 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.Isolation;
 import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.failover.FailoverTimers;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ExternalImages;
 import io.ashlar.replication.JoinDelay;
@@ -21,6 +25,7 @@ import io.ashlar.replication.VolumeCiphers;
 import io.ashlar.replication.latency.Slowness;
 import io.ashlar.replication.lease.DataLinks;
 import io.ashlar.replication.lease.Leases;
+import io.ashlar.replication.lease.RaftWatch;
 import io.ashlar.replication.lease.TieBreak;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -54,6 +59,7 @@ public record GroupEnvironment(
         Leases leases,
         TieBreak tieBreak,
         DataLinks dataLinks,
+        RaftWatch raft,
         Supplier<Slowness> slowness,
         ReplicationCounters counters,
         HandOvers handOvers,
@@ -76,16 +82,24 @@ public record GroupEnvironment(
         return metadata.timers();
     }
 
-    /**
-     * Whether this process is isolated (see {@link Isolation}): fewer than a majority of the voters
-     * have answered a heartbeat sent within the lease time, it has lost a {@link TieBreak}, or its
-     * {@link DataLinks} are cut off.
-     */
+    /** Whether this process is isolated: it is {@linkplain #isCutOff cut off}, or lacks Raft. */
     public boolean isIsolated() {
-        return isIsolated(timers().leaseNanos());
+        return lacksRaft() || isCutOff();
     }
 
-    private boolean isIsolated(long silenceNanos) {
+    /**
+     * Whether fewer than a majority of the voters have answered a recent heartbeat (see {@link
+     * Isolation}), this process has lost a {@link TieBreak}, or its {@link DataLinks} are cut off.
+     */
+    public boolean isCutOff() {
+        return isCutOff(timers().silenceNanos());
+    }
+
+    private boolean lacksRaft() {
+        return raft.lacksRaft() && rules.has(Rule.RAFTLESS_IS_ISOLATED);
+    }
+
+    private boolean isCutOff(long silenceNanos) {
         return Isolation.isIsolated(
                         metadata,
                         self.node(),
@@ -95,13 +109,13 @@ public record GroupEnvironment(
     }
 
     /**
-     * Whether failure detection is suspended. This starts two heartbeats before the process counts
-     * as isolated: otherwise a peer whose last reply was lost just before the others' would be
-     * declared unresponsive.
+     * Whether failure detection is suspended. This starts two heartbeats before a lease ends:
+     * otherwise a peer whose last reply was lost just before the others' would be declared
+     * unresponsive.
      */
     public boolean suspendsFailureDetection() {
         return rules.has(Rule.DEAF_JUDGES_NOBODY)
-                && isIsolated(timers().leaseNanos() - 2 * timers().heartbeatNanos());
+                && (lacksRaft() || isCutOff(timers().leaseNanos() - 2 * timers().heartbeatNanos()));
     }
 
     /**
@@ -116,10 +130,19 @@ public record GroupEnvironment(
         }
     }
 
-    /** Whether a replica is too slow to join its group. Thread-safe. */
+    /** Whether a replica is too slow to join its group, or isolated and not needed. Thread-safe. */
     public boolean isKeptOut(PgId pg, NodeId node, DeviceId device) {
+        ControlState view = metadata.state();
+        NodeRecord record = view.nodes().get(node);
+        PgConfig config = view.placementGroups().get(pg);
+        Pool pool = view.pools().get(pg.pool());
+        if (record != null
+                && config != null
+                && pool != null
+                && leases.hasReleased(record.process())) {
+            return config.members().size() >= pool.inSyncMin();
+        }
         Slowness slow = slowness.get();
-        return !slow.isEmpty()
-                && slow.excludes(metadata.state(), pg, node, device, leases::isLeaving);
+        return !slow.isEmpty() && slow.excludes(view, pg, node, device, leases::isLeaving);
     }
 }

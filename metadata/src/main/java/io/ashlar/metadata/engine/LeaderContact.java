@@ -1,0 +1,16 @@
+package io.ashlar.metadata.engine;
+
+/**
+ * A node's contact with the Raft leader, or the leader's with a majority of the voters.
+ *
+ * @param silenceNanos the time since the last message; {@link Long#MAX_VALUE} without a known
+ *     leader
+ * @param canConnect false if the last attempt to open a connection to the leader, or as leader to a
+ *     majority, has failed
+ */
+public record LeaderContact(boolean isLeader, long silenceNanos, boolean canConnect) {
+    /** A follower without any problem, or an engine that cannot tell. */
+    public static final LeaderContact FOLLOWING = new LeaderContact(false, 0, true);
+
+    public static final LeaderContact NO_LEADER = new LeaderContact(false, Long.MAX_VALUE, true);
+}

@@ -1,0 +1,149 @@
+package io.ashlar.replication.lease;
+
+import io.ashlar.common.Clock;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.engine.LeaderContact;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that this node lacks Raft while the cluster has it (docs/protocol.md, "Nodes without
+ * Raft"). A node that misses its leader asks all others on the liveness lane, and a working leader
+ * answers. So nothing is sent while Raft works, and no follower is affected if it fails everywhere.
+ * Safety does not depend on it. Thread-safe.
+ */
+public final class RaftWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftWatch.class);
+
+    /** The longest interval of Raft's heartbeats. */
+    private static final long ASK_AFTER_NANOS = 500_000_000L;
+
+    private static final long SILENCE_NANOS_MAX = 700_000_000L;
+    private static final long POLL_NANOS_MIN = 200_000_000L;
+    private static final long QUESTION_VALID_NANOS = 600_000_000L;
+
+    /** Spans an election, during which no leader answers. */
+    private static final long ANSWER_VALID_NANOS = 2_000_000_000L;
+
+    private final NodeId self;
+    private final Clock clock;
+    private final MetadataClient metadata;
+    private final Map<NodeId, Long> askedNanos = new HashMap<>();
+    private LeaderContact contact = LeaderContact.FOLLOWING;
+    private long polledNanos;
+    private long contactNanos;
+
+    /** When this node last had evidence that the fault is its own. */
+    private long evidenceNanos;
+
+    private volatile boolean hasContact = true;
+    private volatile boolean lacksRaft;
+    private volatile boolean isUnreachableLeader;
+
+    public RaftWatch(NodeId self, Clock clock, MetadataClient metadata) {
+        this.self = self;
+        this.clock = clock;
+        this.metadata = metadata;
+        this.polledNanos = clock.nanos();
+        this.contactNanos = polledNanos;
+        this.evidenceNanos = polledNanos - ANSWER_VALID_NANOS;
+    }
+
+    /** Whether this node has heard a leader recently, or as leader a majority. */
+    public boolean hasContact() {
+        return hasContact;
+    }
+
+    public boolean lacksRaft() {
+        return lacksRaft;
+    }
+
+    /** Whether this node leads and reaches the voters, but they cannot connect to it. */
+    public boolean isUnreachableLeader() {
+        return isUnreachableLeader;
+    }
+
+    /**
+     * Updates the verdict. Called before each heartbeat.
+     *
+     * @return whether to ask all nodes for a leader
+     */
+    public boolean poll() {
+        long now = clock.nanos();
+        if (!isDue(now)) {
+            return false;
+        }
+        return update(metadata.leaderContact(), now);
+    }
+
+    private synchronized boolean isDue(long now) {
+        return now - polledNanos >= POLL_NANOS_MIN;
+    }
+
+    private synchronized boolean update(LeaderContact present, long now) {
+        polledNanos = now;
+        contact = present;
+        if (present.silenceNanos() < now - contactNanos) {
+            contactNanos = now - present.silenceNanos();
+        }
+        boolean isSilent = now - contactNanos > SILENCE_NANOS_MAX;
+        hasContact = !isSilent;
+        isUnreachableLeader =
+                present.isLeader() && !isSilent && present.canConnect() && isAskedByMajority(now);
+        if (present.isLeader() && (isSilent || isUnreachableLeader)) {
+            evidenceNanos = now;
+        }
+        // A former leader had contact a moment ago, and still lacks Raft until it hears its
+        // successor.
+        boolean isCutOff =
+                isSilent
+                        || isUnreachableLeader
+                        || !present.canConnect()
+                        || (lacksRaft && present.silenceNanos() > SILENCE_NANOS_MAX);
+        if (!isCutOff && now - contactNanos < ASK_AFTER_NANOS) {
+            evidenceNanos = now - ANSWER_VALID_NANOS;
+        }
+        setVerdict(isCutOff && now - evidenceNanos < ANSWER_VALID_NANOS);
+        return !present.isLeader() && (isCutOff || now - contactNanos >= ASK_AFTER_NANOS);
+    }
+
+    private void setVerdict(boolean lacks) {
+        if (lacks && !lacksRaft) {
+            LOG.info("{} lacks contact with Raft; if this lasts, check its Raft port", self);
+        } else if (!lacks && lacksRaft) {
+            LOG.info("{} no longer counts as lacking Raft", self);
+        }
+        lacksRaft = lacks;
+    }
+
+    private boolean isAskedByMajority(long now) {
+        askedNanos.values().removeIf(asked -> now - asked > QUESTION_VALID_NANOS);
+        if (askedNanos.isEmpty()) {
+            return false;
+        }
+        List<NodeId> voters = metadata.voters();
+        return 2 * voters.stream().filter(askedNanos::containsKey).count() > voters.size();
+    }
+
+    /**
+     * Records that a node misses the leader.
+     *
+     * @return whether to answer. If a majority misses this leader, the fault is not theirs
+     */
+    public synchronized boolean onLeaderWanted(NodeId from) {
+        if (!contact.isLeader()) {
+            return false;
+        }
+        long now = clock.nanos();
+        askedNanos.put(from, now);
+        return !lacksRaft && now - polledNanos < QUESTION_VALID_NANOS && !isAskedByMajority(now);
+    }
+
+    public synchronized void onLeaderWorks() {
+        evidenceNanos = clock.nanos();
+    }
+}
