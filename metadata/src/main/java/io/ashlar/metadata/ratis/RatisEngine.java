@@ -224,6 +224,7 @@ public final class RatisEngine implements ConsensusEngine {
     private void checkLeader() {
         try {
             run.checkLeader();
+            run.checkOwnLog(TRANSFER_TIMEOUT);
         } catch (RuntimeException e) {
             LOG.debug("looking for the leader", e);
         }

@@ -49,6 +49,7 @@ final class RatisRun implements AutoCloseable {
     private final LeaderClient leaders;
     private final Appenders appenders;
     private final LeaderRepair repair;
+    private final StalledLog stalledLog;
     private final AtomicBoolean isOver;
     private final EarlyElection election;
     private volatile long pausedAtConfiguration = -1;
@@ -76,6 +77,7 @@ final class RatisRun implements AutoCloseable {
         this.leaders = leaders;
         this.appenders = appenders;
         this.repair = new LeaderRepair(division, appenders);
+        this.stalledLog = new StalledLog(division, appenders);
         this.isOver = isOver;
         this.election = election;
     }
@@ -293,6 +295,23 @@ final class RatisRun implements AutoCloseable {
                 .ifPresent(defect -> {
                     LOG.warn("{} steps down as the Raft leader: {}", self(), defect);
                     endTerm(timeout);
+                });
+    }
+
+    /** Transfers leadership if this node leads, and its disk has stopped storing the log. */
+    void checkOwnLog(Duration timeout) {
+        stalledLog
+                .check()
+                .ifPresent(to -> {
+                    LOG.warn(
+                            "{} transfers the Raft leadership to {}: its log is not being stored; check the disk of its metadata",
+                            self(),
+                            to);
+                    try {
+                        server.transferLeadershipAsync(transfer(to, timeout));
+                    } catch (IOException e) {
+                        LOG.warn("{} cannot transfer the leadership: {}", self(), e.toString());
+                    }
                 });
     }
 

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.segmented.HungLog;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +90,30 @@ class LeaderRepairIT {
     @AfterEach
     void stop() {
         engines.forEach(RatisEngine::close);
+    }
+
+    /** Protects the removal of a hung disk's replicas, if that disk also has the leader's log. */
+    @Test
+    void changesContinueWhileTheLeadersLogHangs() throws Exception {
+        start(3);
+        RatisEngine leader =
+                engines.stream()
+                        .filter(engine -> engine.status().role() == Role.LEADER)
+                        .findFirst()
+                        .orElseThrow();
+        RatisEngine follower = engines.get((engines.indexOf(leader) + 1) % 3);
+        long index = leader.status().appliedIndex();
+        Runnable release = HungLog.hang(leader.run().division().getRaftLog());
+        try {
+            follower.propose("y".getBytes(StandardCharsets.UTF_8), TIMEOUT)
+                    .exceptionally(_ -> null);
+            await("a commit")
+                    .atMost(Duration.ofSeconds(10))
+                    .until(() -> follower.status().appliedIndex() > index);
+        } finally {
+            release.run();
+        }
+        assertAllApplyAnEntry();
     }
 
     /**
