@@ -168,7 +168,7 @@ final class HungDiskTest {
     }
 
     private void start(int replicas, int inSyncMin) {
-        load = new SteadyLoad(62, new Options.Cluster(3, 1, replicas, inSyncMin, 4), 40 * MILLI);
+        load = new SteadyLoad(62, new Options.Cluster(3, 1, replicas, inSyncMin, 4), 3, 40 * MILLI);
         cluster = load.cluster();
     }
 

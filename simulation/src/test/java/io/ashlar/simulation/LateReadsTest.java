@@ -55,7 +55,7 @@ final class LateReadsTest {
     }
 
     private void start() {
-        load = new SteadyLoad(5, new Options.Cluster(4, 1, 2, 1, 8), 5 * MILLI);
+        load = new SteadyLoad(5, new Options.Cluster(4, 1, 2, 1, 8), 1, 5 * MILLI);
         load.onlyRead();
         cluster = load.cluster();
         cluster.world().runFor(SECOND);

@@ -195,6 +195,10 @@ final class LayerChangeTest {
         disk.hang(SECOND);
         world.runFor(MILLI);
         disk.hang(0);
+        // A late read is repeated at the secondaries, which must not answer first.
+        group().members().keySet().stream()
+                .filter(node -> !node.equals(group().primary()))
+                .forEach(node -> cluster.hangDiskReads(node, 2 * SECOND));
     }
 
     private PgConfig group() {

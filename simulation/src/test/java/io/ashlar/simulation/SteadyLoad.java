@@ -4,6 +4,7 @@ import static io.ashlar.simulation.world.SimWorld.MILLI;
 import static io.ashlar.simulation.world.SimWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.NodeId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -13,13 +14,15 @@ import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.world.SimWorld;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A calm cluster with the shipped settings, to whose groups the first node sends reads and writes
- * at a steady rate. It measures how long they wait.
+ * A calm cluster with the shipped settings, to whose groups nodes send reads and writes at a steady
+ * rate. It measures how long they wait.
  */
 final class SteadyLoad {
     private static final int CHUNKS = 16;
@@ -29,14 +32,17 @@ final class SteadyLoad {
     private final DirectVolumes volumes;
     private final VolumeId volume;
     private final long intervalNanos;
-    private final CloneWorkload.Tools client;
+    private final List<CloneWorkload.Tools> clients = new ArrayList<>();
     private final SortedMap<Long, Long> beganNanos = new TreeMap<>();
     private long requests;
     private long longestNanos;
     private boolean reads = true;
     private boolean writes = true;
 
-    SteadyLoad(long seed, Options.Cluster shape, long intervalNanos) {
+    /**
+     * @param senders how many of the first nodes send requests
+     */
+    SteadyLoad(long seed, Options.Cluster shape, int senders, long intervalNanos) {
         this.intervalNanos = intervalNanos;
         cluster =
                 new SimulatedCluster(
@@ -50,11 +56,12 @@ final class SteadyLoad {
         world.runFor(SECOND);
         volumes = new DirectVolumes(cluster);
         volume = volumes.create("steady", CHUNKS);
-        SimNode.Life life =
-                Objects.requireNonNull(cluster.simNode(cluster.nodes().getFirst()).life());
-        client =
-                new CloneWorkload.Tools(
-                        life.process(), life.program().groups(), life.process().shard("load"));
+        for (NodeId node : cluster.nodes().subList(0, senders)) {
+            SimNode.Life life = Objects.requireNonNull(cluster.simNode(node).life());
+            clients.add(
+                    new CloneWorkload.Tools(
+                            life.process(), life.program().groups(), life.process().shard("load")));
+        }
         world.runFor(100 * MILLI);
         next();
         world.runFor(SECOND);
@@ -108,6 +115,7 @@ final class SteadyLoad {
     private void submit(PgRequest request) {
         long id = requests++;
         beganNanos.put(id, world.nowNanos());
+        CloneWorkload.Tools client = world.random().pick(clients);
         client.groups()
                 .submit(
                         request,
