@@ -12,7 +12,9 @@ import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
+import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.simulation.workload.CloneWorkload;
+import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +26,7 @@ import java.util.TreeMap;
  * A calm cluster with the shipped settings, to whose groups nodes send reads and writes at a steady
  * rate. It measures how long they wait.
  */
-final class SteadyLoad {
+public final class SteadyLoad {
     private static final int CHUNKS = 16;
 
     private final SimulatedCluster cluster;
@@ -42,7 +44,7 @@ final class SteadyLoad {
     /**
      * @param senders how many of the first nodes send requests
      */
-    SteadyLoad(long seed, Options.Cluster shape, int senders, long intervalNanos) {
+    public SteadyLoad(long seed, Options.Cluster shape, int senders, long intervalNanos) {
         this.intervalNanos = intervalNanos;
         cluster =
                 new SimulatedCluster(
@@ -67,25 +69,34 @@ final class SteadyLoad {
         world.runFor(SECOND);
     }
 
-    SimulatedCluster cluster() {
+    public SimulatedCluster cluster() {
         return cluster;
     }
 
-    void onlyWrite() {
+    public SimDisk firstDisk(NodeId node) {
+        return cluster.simNode(node).disks().getFirst();
+    }
+
+    public ReplicationNode groupsOf(NodeId node) {
+        return (ReplicationNode)
+                Objects.requireNonNull(cluster.simNode(node).life()).program().groups();
+    }
+
+    public void onlyWrite() {
         reads = false;
     }
 
-    void onlyRead() {
+    public void onlyRead() {
         writes = false;
     }
 
-    void stop() {
+    public void stop() {
         reads = false;
         writes = false;
     }
 
     /** Runs for this long, and returns the longest wait, also of requests that are still open. */
-    long longestWaitIn(long nanos) {
+    public long longestWaitIn(long nanos) {
         longestNanos = 0;
         world.runFor(nanos);
         return beganNanos.isEmpty()

@@ -1,4 +1,4 @@
-package io.ashlar.simulation;
+package io.ashlar.simulation.stalls;
 
 import static io.ashlar.simulation.world.SimWorld.MILLI;
 import static io.ashlar.simulation.world.SimWorld.SECOND;
@@ -9,11 +9,12 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.SlowComponent;
-import io.ashlar.replication.service.ReplicationNode;
+import io.ashlar.simulation.Options;
+import io.ashlar.simulation.SimulatedCluster;
+import io.ashlar.simulation.SteadyLoad;
 import io.ashlar.simulation.world.SimDisk;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -181,14 +182,12 @@ final class HungDiskTest {
     }
 
     private SimDisk disk(int node) {
-        return cluster.simNode(new NodeId(node)).disks().getFirst();
+        return load.firstDisk(new NodeId(node));
     }
 
     private List<DeviceId> hungAsSeenBy(int node) {
-        SimNode.Life life = Objects.requireNonNull(cluster.simNode(new NodeId(node)).life());
-        return ((ReplicationNode) life.program().groups())
-                .latencies().slowness().hangs().verdicts().stream()
-                        .map(SlowComponent.Device::device)
-                        .toList();
+        return load.groupsOf(new NodeId(node)).latencies().slowness().hangs().verdicts().stream()
+                .map(SlowComponent.Device::device)
+                .toList();
     }
 }

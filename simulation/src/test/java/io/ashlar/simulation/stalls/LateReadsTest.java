@@ -1,11 +1,13 @@
-package io.ashlar.simulation;
+package io.ashlar.simulation.stalls;
 
 import static io.ashlar.simulation.world.SimWorld.MILLI;
 import static io.ashlar.simulation.world.SimWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
-import java.util.Objects;
+import io.ashlar.simulation.Options;
+import io.ashlar.simulation.SimulatedCluster;
+import io.ashlar.simulation.SteadyLoad;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -68,14 +70,7 @@ final class LateReadsTest {
 
     private long servedReads() {
         return cluster.nodes().stream()
-                .map(cluster::simNode)
-                .mapToLong(node ->
-                        Objects.requireNonNull(node.life())
-                                .program()
-                                .counters()
-                                .orElseThrow()
-                                .reads
-                                .sum())
+                .mapToLong(node -> load.groupsOf(node).counters().reads.sum())
                 .sum();
     }
 }
