@@ -3193,6 +3193,7 @@ components:
         copying: {anyOf: [{$ref: '#/components/schemas/Copying'}, {type: 'null'}]}
         subsystemNqn: {type: [string, 'null'], description: Name of the NVMe subsystem; absent if no node has an NVMe portal}
         highestNodeId: {type: [integer, 'null'], description: Includes removed nodes; a new node takes a higher id}
+        failoverTimers: {type: [string, 'null'], description: 'Those that the responding node uses now: `fast` or `standard`'}
     Copying:
       type: object
       description: The remaining work of rebuilds, drains and rebalances. Sizes are estimates.
@@ -3721,6 +3722,7 @@ components:
         trashSeconds: {type: [integer, 'null'], format: int64, description: How long volumes deleted from now on can be restored; 0 disables the trash}
         voters: {type: [integer, 'null'], description: 'How many nodes vote in Raft: 1, 3, 5 or 7; 0 for three, or as many as vote already. A change needs format version 2'}
         preferredSite: {type: [string, 'null'], description: 'The site that continues if only the link between two sites fails; empty for the first by name'}
+        failover: {type: [string, 'null'], description: 'The failover timers: `fast`, `standard`, or `auto` for the fast ones while pauses and round trips are short. A change needs format version 4'}
     Pool:
       type: object
       required: [id, name, placementGroups, replicas, inSyncMin, compression, volumes]

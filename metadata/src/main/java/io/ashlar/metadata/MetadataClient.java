@@ -3,12 +3,14 @@ package io.ashlar.metadata;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.failover.FailoverTimers;
+import io.ashlar.metadata.failover.TimerChoice;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A node's access to the control state. Safe for use by any thread; callbacks run on the executor
@@ -23,8 +25,18 @@ public interface MetadataClient {
 
     /** The failover timers that this process uses now. Cheap, and callable from any thread. */
     default FailoverTimers timers() {
-        return FailoverTimers.STANDARD;
+        return timerChoice().timers();
     }
+
+    /** Chooses those timers; the same object each time. */
+    TimerChoice timerChoice();
+
+    /**
+     * Lets the engine use the nodes' heartbeats to start elections sooner.
+     *
+     * @param isSilent whether a node has stopped answering; called from any thread
+     */
+    default void useHeartbeats(Predicate<NodeId> isSilent) {}
 
     /**
      * Calls the listener with the present state, then with newer ones, in order. States may be

@@ -1,6 +1,7 @@
 package io.ashlar.metadata;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.Scheduler;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.rules.UpgradeRules;
@@ -11,6 +12,7 @@ import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.engine.LocalEngine;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.failover.TimerChoice;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.ratis.RatisEngine;
@@ -44,6 +46,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -338,6 +341,18 @@ public final class MetadataServer implements AutoCloseable {
     }
 
     private final class Client implements MetadataClient {
+        private final TimerChoice timerChoice = new TimerChoice(Scheduler.SYSTEM);
+
+        @Override
+        public TimerChoice timerChoice() {
+            return timerChoice;
+        }
+
+        @Override
+        public void useHeartbeats(Predicate<NodeId> isSilent) {
+            engine.useHeartbeats(isSilent, this::timers);
+        }
+
         @Override
         public ControlState state() {
             return watchers.state();

@@ -36,6 +36,8 @@ public record PgRules(Set<Rule> off) {
         PROBE_DATA,
         /** A secondary waits for the grace period before it takes over. */
         GRACE,
+        /** The grace period outlasts every lease that was granted, whatever the timers are now. */
+        GRACE_AS_GRANTED,
         /** A proposed configuration constrains its proposer immediately. */
         BIND_PROPOSAL,
         /** A write is acknowledged only when all members have it. */

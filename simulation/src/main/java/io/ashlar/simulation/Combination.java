@@ -119,6 +119,7 @@ final class Combination {
             // Runs with a slow disk take several times as long.
             if (kind != FaultKind.UPGRADE_NODE
                     && kind != FaultKind.BREAK_LANE
+                    && kind != FaultKind.CHANGE_TIMERS
                     && has()
                     && (kind != FaultKind.SLOW_DISK || random.chance(0.3))) {
                 kinds.add(kind);

@@ -23,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  * @param mutant the deliberate fault, if any
  */
 public record Run(long seed, Program program, Scenario scenario, @Nullable Mutant mutant) {
+    /**
+     * From this seed on, the failover timers change in every scenario. Lower seeds keep their
+     * meaning.
+     */
+    public static final long CHANGED_TIMERS_SEED_MIN = 1_000_000_000;
+
     private static final int TRACE_LINES_SHOWN = 40;
 
     /** The production code under random conditions. */
@@ -33,6 +39,9 @@ public record Run(long seed, Program program, Scenario scenario, @Nullable Mutan
     /** The run's parameters. */
     public Options options() {
         Options options = scenario.options(seed);
+        if (seed >= CHANGED_TIMERS_SEED_MIN) {
+            options = options.with(options.faults().and(FaultKind.CHANGE_TIMERS));
+        }
         return mutant == null ? options : mutant.flaw().apply(options);
     }
 

@@ -33,6 +33,7 @@ public enum Scenario {
                                                     FaultKind.BREAK_LANE,
                                                     FaultKind.SLOW_DISK,
                                                     FaultKind.CHANGE_REPLICAS,
+                                                    FaultKind.CHANGE_TIMERS,
                                                     FaultKind.UPGRADE_NODE)),
                                     20 * SimWorld.MILLI,
                                     500 * SimWorld.MILLI,
@@ -88,6 +89,22 @@ public enum Scenario {
                     drawn.on(3, 3, 1, 1),
                     FaultKind.ISOLATE_PRIMARY_BLIND,
                     FaultKind.DELAY_ANSWERS_TO_BLIND_PRIMARY)),
+    /** Primaries and read lease holders that are cut off while the failover timers change. */
+    CHANGED_TIMERS(drawn ->
+            drawn.on(3, 3, 1, 2)
+                    .under(drawn.load().busy(3, 60 * SimWorld.MILLI, 0.4, SimWorld.SECOND))
+                    .with(
+                            new FaultInjector.Settings(
+                                    EnumSet.of(
+                                            FaultKind.CHANGE_TIMERS,
+                                            FaultKind.ISOLATE,
+                                            FaultKind.ISOLATE_PRIMARY_BLIND,
+                                            FaultKind.DELAY_ANSWERS_TO_BLIND_BACKUP,
+                                            FaultKind.KILL,
+                                            FaultKind.MOVE_OWNER),
+                                    6 * SimWorld.SECOND,
+                                    12 * SimWorld.SECOND,
+                                    3 * SimWorld.SECOND))),
     /** A secondary's new process replies in place of its former one. */
     RESTARTED_BACKUP(drawn -> hectic(drawn.on(3, 2, 1, 1), FaultKind.RESTART_BESIDE_BLIND_PRIMARY)),
     /** A deposed primary whose first messages arrive long after its successor's. */

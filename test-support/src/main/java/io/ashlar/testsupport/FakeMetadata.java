@@ -4,6 +4,7 @@ import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.failover.TimerChoice;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
@@ -42,7 +43,13 @@ public final class FakeMetadata implements MetadataClient {
     private @Nullable Command first;
 
     private ControlState state = ControlState.initial();
+    private final TimerChoice timerChoice = new TimerChoice(() -> 0);
     private final Map<Object, Runnable> listeners = new LinkedHashMap<>();
+
+    @Override
+    public TimerChoice timerChoice() {
+        return timerChoice;
+    }
 
     @Override
     public synchronized ControlState state() {

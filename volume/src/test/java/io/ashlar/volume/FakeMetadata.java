@@ -2,6 +2,7 @@ package io.ashlar.volume;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.failover.TimerChoice;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
@@ -16,6 +17,7 @@ import java.util.function.Consumer;
 final class FakeMetadata implements MetadataClient {
     private record Awaited(long index, Runnable task) {}
 
+    private final TimerChoice timerChoice = new TimerChoice(() -> 0);
     private final FakeWorld world;
     private final FakeWorld.FakeNode node;
     private final List<Consumer<ControlState>> watchers = new ArrayList<>();
@@ -61,6 +63,11 @@ final class FakeMetadata implements MetadataClient {
                 }
             }
         }
+    }
+
+    @Override
+    public TimerChoice timerChoice() {
+        return timerChoice;
     }
 
     @Override

@@ -94,7 +94,13 @@ public final class ClusterCommand {
                             paramLabel = "SITE",
                             description =
                                     "The site that continues if only the link between two sites fails; '' for the first by name.")
-                    @Nullable String preferredSite) {
+                    @Nullable String preferredSite,
+            @Option(
+                            names = "--failover",
+                            paramLabel = "auto|fast|standard",
+                            description =
+                                    "How soon a silent node is replaced: after 0.5 s (fast) or 2 s (standard). 'auto' is fast while the nodes' pauses and round trips are short.")
+                    @Nullable String failover) {
         if (away == null
                 && moves == null
                 && rebalance == null
@@ -103,7 +109,8 @@ public final class ClusterCommand {
                 && explicitAlua == null
                 && trash == null
                 && voters == null
-                && preferredSite == null) {
+                && preferredSite == null
+                && failover == null) {
             throw connection.usage("name a setting to change; 'ashlar cluster show' lists them");
         }
         JsonNode json =
@@ -121,7 +128,8 @@ public final class ClusterCommand {
                                         explicitAlua,
                                         trash == null ? null : connection.seconds(trash),
                                         voters == null ? null : voters(connection, voters),
-                                        preferredSite));
+                                        preferredSite,
+                                        failover));
         connection.print(json, () -> text(ClusterClient.convert(json, Schemas.Settings.class)));
     }
 
@@ -160,11 +168,25 @@ public final class ClusterCommand {
                 + (settings.voters() == null || settings.voters() == 0
                         ? "auto: three, or as many as vote already\n"
                         : settings.voters() + " nodes vote in Raft\n")
+                + failover(settings.failover())
                 + (settings.preferredSite() == null
                         ? ""
                         : "preferred-site  "
                                 + settings.preferredSite()
                                 + " continues if the link between the sites fails\n");
+    }
+
+    private static String failover(@Nullable String mode) {
+        return mode == null
+                ? ""
+                : "failover        "
+                        + mode
+                        + switch (mode) {
+                            case "fast" -> ": a node is replaced after 0.5 s of silence\n";
+                            case "standard" -> ": a node is replaced after 2 s of silence\n";
+                            default ->
+                                    ": fast while pauses and round trips are short; see 'ashlar status'\n";
+                        };
     }
 
     private static String rate(@Nullable Long bytes) {

@@ -39,6 +39,9 @@ public final class StatusText {
                 .append(", term ")
                 .append(status.term())
                 .append('\n');
+        if (status.failoverTimers() != null) {
+            text.append("failover  ").append(status.failoverTimers()).append(" timers\n");
+        }
         text.append("groups    ")
                 .append(groups.total())
                 .append(": ")

@@ -232,7 +232,8 @@ public final class ClusterOperations {
                 state.nodes().values().stream().anyMatch(NodeRecord::hasNvme)
                         ? local.subsystemNqn()
                         : null,
-                state.highestNodeId());
+                state.highestNodeId(),
+                control.timers().label());
     }
 
     public List<Schemas.Node> nodes() {

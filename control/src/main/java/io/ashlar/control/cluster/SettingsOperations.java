@@ -7,6 +7,8 @@ import io.ashlar.control.views.LayoutViews;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.model.FailoverMode;
+import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.state.ControlState;
 import java.time.Duration;
 import java.util.Objects;
@@ -57,6 +59,14 @@ public final class SettingsOperations {
             throw ControlException.invalid(
                     problem.substring(0, semicolon), problem.substring(semicolon + 2));
         }
+        FailoverMode failover =
+                request.failover() == null
+                        ? state.administration().failover()
+                        : failover(request.failover());
+        boolean setsFailover = failover != state.administration().failover();
+        if (setsFailover) {
+            control.submit(new ClusterCommand.SetFailover(failover));
+        }
         int voters = Objects.requireNonNullElse(request.voters(), state.administration().voters());
         boolean setsVoters = voters != state.administration().voters();
         if (setsVoters) {
@@ -67,10 +77,17 @@ public final class SettingsOperations {
         if (setsSite) {
             control.submit(new ClusterCommand.PreferSite(Objects.requireNonNull(site)));
         }
-        if (!(setsVoters || setsSite) || !wanted.equals(present)) {
+        if (!(setsVoters || setsSite || setsFailover) || !wanted.equals(present)) {
             control.submit(new JobCommand.ChangeSettings(present, wanted));
         }
         return view(control.newest());
+    }
+
+    private static FailoverMode failover(String label) {
+        return FailoverMode.ofLabel(label)
+                .orElseThrow(() ->
+                        ControlException.invalid(
+                                "failover " + Names.quoted(label), "use auto, fast or standard"));
     }
 
     private static Schemas.Settings view(ControlState state) {
@@ -84,6 +101,7 @@ public final class SettingsOperations {
                 settings.explicitAlua(),
                 settings.trash().toSeconds(),
                 state.administration().voters(),
-                LayoutViews.site(state.sites().preferred()));
+                LayoutViews.site(state.sites().preferred()),
+                state.administration().failover().label());
     }
 }

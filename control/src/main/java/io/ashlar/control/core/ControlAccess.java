@@ -2,6 +2,7 @@ package io.ashlar.control.core;
 
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.machine.ControlStateMachine;
@@ -72,6 +73,11 @@ public final class ControlAccess {
 
     public boolean isLeader() {
         return client.isLeader();
+    }
+
+    /** The failover timers that this node uses now. */
+    public FailoverTimers timers() {
+        return client.timers();
     }
 
     /** A linearizable read: the view includes every change acknowledged before this call. */

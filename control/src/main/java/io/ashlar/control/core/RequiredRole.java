@@ -49,6 +49,7 @@ final class RequiredRole {
                     ClusterCommand.DeletePool _,
                     JobCommand.ChangeSettings _,
                     ClusterCommand.SetVoters _,
+                    ClusterCommand.SetFailover _,
                     ClusterCommand.FinalizeUpgrade _,
                     ProjectCommand.CreateProject _,
                     ProjectCommand.SetQuotas _,

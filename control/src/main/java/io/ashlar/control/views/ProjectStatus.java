@@ -50,7 +50,8 @@ public final class ProjectStatus {
                 status.formats(),
                 null,
                 status.subsystemNqn(),
-                null);
+                null,
+                status.failoverTimers());
     }
 
     /** Without devices and links. */

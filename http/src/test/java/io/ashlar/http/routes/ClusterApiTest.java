@@ -91,6 +91,11 @@ class ClusterApiTest extends ApiFixture {
         after = Json.MAPPER.readValue(response.body(), Schemas.Settings.class);
         assertThat(after.explicitAlua()).isTrue();
         assertThat(after.awaySeconds()).isEqualTo(120);
+        assertThat(after.failover()).isEqualTo("auto");
+        send("PATCH", "/v1/settings", "{\"failover\": \"fast\"}");
+        assertThat(get("/v1/settings", Schemas.Settings.class).failover()).isEqualTo("fast");
+        assertThat(failure(send("PATCH", "/v1/settings", "{\"failover\": \"slow\"}"), 400).remedy())
+                .contains("auto, fast or standard");
         assertThat(failure(send("PATCH", "/v1/settings", "{\"awaySeconds\": 0}"), 400).remedy())
                 .contains("use 1 to");
         failure(send("PATCH", "/v1/settings", "{\"awaySeconds\": 99999999999}"), 400);

@@ -4,6 +4,7 @@ import io.ashlar.metadata.health.EventLog;
 import io.ashlar.metadata.health.HealthMute;
 import io.ashlar.metadata.health.NotificationChannel;
 import io.ashlar.metadata.model.Eviction;
+import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.SortedMaps;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param voters how many nodes should vote in Raft, or {@link #VOTERS_AUTO}
  * @param displacedAudit older entries that another project's requests have pushed out of {@code
  *     audit}, in order; empty before format version 3
+ * @param failover the setting of the failover timers
  */
 public record Administration(
         List<AuditEntry> audit,
@@ -31,7 +33,8 @@ public record Administration(
         int voters,
         EventLog eventLog,
         List<AuditEntry> displacedAudit,
-        SortedMap<String, NotificationChannel> channels) {
+        SortedMap<String, NotificationChannel> channels,
+        FailoverMode failover) {
     /** No number of voters is set: three, or as many as there are. */
     public static final int VOTERS_AUTO = 0;
 
@@ -58,17 +61,23 @@ public record Administration(
                 voters,
                 EventLog.EMPTY,
                 List.of(),
-                Collections.emptySortedMap());
+                Collections.emptySortedMap(),
+                FailoverMode.AUTO);
     }
 
     public Administration withMutes(List<HealthMute> newMutes) {
         return new Administration(
-                audit, requests, newMutes, voters, eventLog, displacedAudit, channels);
+                audit, requests, newMutes, voters, eventLog, displacedAudit, channels, failover);
     }
 
     public Administration withVoters(int count) {
         return new Administration(
-                audit, requests, mutes, count, eventLog, displacedAudit, channels);
+                audit, requests, mutes, count, eventLog, displacedAudit, channels, failover);
+    }
+
+    public Administration with(FailoverMode mode) {
+        return new Administration(
+                audit, requests, mutes, voters, eventLog, displacedAudit, channels, mode);
     }
 
     /** An even number tolerates no more failures than the odd one below it. */
@@ -77,7 +86,8 @@ public record Administration(
     }
 
     public Administration with(EventLog log) {
-        return new Administration(audit, requests, mutes, voters, log, displacedAudit, channels);
+        return new Administration(
+                audit, requests, mutes, voters, log, displacedAudit, channels, failover);
     }
 
     /** A full log drops its oldest entry. */
@@ -92,7 +102,8 @@ public record Administration(
                 voters,
                 eventLog,
                 displacedAudit,
-                channels);
+                channels,
+                failover);
     }
 
     /**
@@ -114,7 +125,8 @@ public record Administration(
     }
 
     public Administration withDisplacedAudit(List<AuditEntry> entries) {
-        return new Administration(audit, requests, mutes, voters, eventLog, entries, channels);
+        return new Administration(
+                audit, requests, mutes, voters, eventLog, entries, channels, failover);
     }
 
     /** All entries of the audit log that are kept, in order. */
@@ -123,7 +135,8 @@ public record Administration(
     }
 
     public Administration withRequests(SortedMap<String, DoneRequest> others) {
-        return new Administration(audit, others, mutes, voters, eventLog, displacedAudit, channels);
+        return new Administration(
+                audit, others, mutes, voters, eventLog, displacedAudit, channels, failover);
     }
 
     public Administration with(String key, DoneRequest request) {
@@ -143,6 +156,7 @@ public record Administration(
     }
 
     public Administration withChannels(SortedMap<String, NotificationChannel> others) {
-        return new Administration(audit, requests, mutes, voters, eventLog, displacedAudit, others);
+        return new Administration(
+                audit, requests, mutes, voters, eventLog, displacedAudit, others, failover);
     }
 }

@@ -10,6 +10,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.model.QosLimits;
 import java.util.Collections;
@@ -29,6 +30,9 @@ public sealed interface ClusterCommand extends Command {
      * @param count 1, 3, 5 or 7, and at most the number of nodes; 0 to unset it
      */
     record SetVoters(int count) implements ClusterCommand, Version2 {}
+
+    /** Sets how the nodes choose their failover timers. */
+    record SetFailover(FailoverMode mode) implements ClusterCommand, Version4 {}
 
     /**
      * Splits every group of a pool (docs/protocol.md, "Splits").

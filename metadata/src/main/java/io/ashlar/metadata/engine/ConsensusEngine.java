@@ -1,11 +1,14 @@
 package io.ashlar.metadata.engine;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.failover.FailoverTimers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * One node's part in a replicated log of opaque entries. Safe for use by any thread.
@@ -53,6 +56,12 @@ public interface ConsensusEngine extends AutoCloseable {
 
     /** Sets the Raft addresses that the nodes have registered, so that moved nodes are reached. */
     void onRegistered(Map<NodeId, String> raftAddresses);
+
+    /**
+     * Lets elections start sooner: silent voters lose their turn, and under the fast timers a
+     * silent leader is replaced before the election timeout.
+     */
+    default void useHeartbeats(Predicate<NodeId> isSilent, Supplier<FailoverTimers> timers) {}
 
     /** Writes a snapshot now; completes with its log index. */
     CompletableFuture<Long> snapshotNow();

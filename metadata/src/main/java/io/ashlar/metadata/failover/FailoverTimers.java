@@ -1,5 +1,7 @@
 package io.ashlar.metadata.failover;
 
+import java.util.Locale;
+
 /**
  * The timers that decide when a process counts as failed (ADR 8). A process may change from one set
  * to the other at any time, so read them at each use. Times are in nanoseconds.
@@ -19,6 +21,11 @@ public enum FailoverTimers {
         this.heartbeatNanos = heartbeatMillis * MILLI;
         this.leaseNanos = leaseMillis * MILLI;
         this.graceNanos = graceMillis * MILLI;
+    }
+
+    /** The name in the API. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
     }
 
     /** The heartbeat interval. */

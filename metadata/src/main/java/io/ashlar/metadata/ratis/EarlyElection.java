@@ -1,11 +1,13 @@
 package io.ashlar.metadata.ratis;
 
+import io.ashlar.metadata.ratis.server.SilentPeers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -17,6 +19,8 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +30,10 @@ import org.slf4j.LoggerFactory;
  * notice, and two followers that check at the same moment split the vote. Here followers take
  * turns. A requested election skips Ratis's pre-vote, so this class runs its own: a majority must
  * have lost the leader too, and a single disconnected node cannot depose it.
+ *
+ * <p>Nothing waits for a silent voter: it has no turn, and the others are asked again while its
+ * answer is outstanding. Under the fast failover timers, the turns begin when the leader stops
+ * answering heartbeats ({@link SilentPeers}).
  *
  * <p>Elections are always safe; this only saves time, and Ratis's own timeouts still apply. Polled
  * by the watchdog's thread; pre-votes are requested on separate threads.
@@ -39,13 +47,27 @@ final class EarlyElection {
     private final RaftServer server;
     private final RaftServer.Division division;
     private final Duration silence;
-    private final AtomicBoolean isAsking = new AtomicBoolean();
+    private final SilentPeers silent;
+
+    /** The voters whose answer is outstanding. */
+    private final Set<RaftPeerId> asked = ConcurrentHashMap.newKeySet();
+
+    /** Null while it is not this follower's turn. */
+    private volatile @Nullable Round round;
+
+    /** Since when the heartbeats say that the leader has failed. */
+    private @Nullable Timestamp failedSince;
+
+    /** The pre-votes for one term and log. */
+    private record Round(RaftPeerId leader, long term, TermIndex last, Set<RaftPeerId> granted) {}
 
     /**
      * @param silence leader silence after which the first follower starts an election; at least
      *     Ratis's minimum timeout, within which voters reject pre-votes
      */
-    EarlyElection(RaftServer server, RaftServer.Division division, Duration silence) {
+    EarlyElection(
+            RaftServer server, RaftServer.Division division, Duration silence, SilentPeers silent) {
+        this.silent = silent;
         this.server = server;
         this.division = division;
         this.silence = silence;
@@ -55,28 +77,53 @@ final class EarlyElection {
     void check() {
         DivisionInfo info = division.getInfo();
         RaftPeerId leader = info.getLeaderId();
-        if (isAsking.get() || !info.isFollower() || leader == null) {
-            return;
-        }
-        RoleInfoProto role = info.getRoleInfoProto();
-        if (!role.hasFollowerInfo()
-                || !isDue(
-                        role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs(), leader)) {
-            return;
-        }
         RaftConfiguration conf = division.getRaftConf();
-        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-        if (last != null
-                && conf.getPreviousPeers().isEmpty()
-                && isAsking.compareAndSet(false, true)) {
-            ask(leader, conf.getCurrentPeers(), info.getCurrentTerm(), last);
+        if (!info.isFollower() || leader == null || !conf.getPreviousPeers().isEmpty()) {
+            round = null;
+            failedSince = null;
+            return;
+        }
+        List<RaftPeerId> voters = conf.getCurrentPeers().stream().map(RaftPeer::getId).toList();
+        TermIndex last =
+                isDue(info, leader, voters) ? division.getRaftLog().getLastEntryTermIndex() : null;
+        if (last == null) {
+            round = null;
+            return;
+        }
+        Round present = round;
+        if (present == null
+                || present.term != info.getCurrentTerm()
+                || !present.last.equals(last)) {
+            present = new Round(leader, info.getCurrentTerm(), last, ConcurrentHashMap.newKeySet());
+            round = present;
+        }
+        for (RaftPeerId voter : voters) {
+            if (!voter.equals(leader)
+                    && !voter.equals(server.getId())
+                    && !present.granted.contains(voter)
+                    && asked.add(voter)) {
+                ask(voter, present, voters.size() / 2);
+            }
         }
     }
 
-    private boolean isDue(long silentMillis, RaftPeerId leader) {
-        List<RaftPeerId> voters =
-                division.getRaftConf().getCurrentPeers().stream().map(RaftPeer::getId).toList();
-        return silentMillis >= dueMillis(silence, server.getId(), leader, voters);
+    private boolean isDue(DivisionInfo info, RaftPeerId leader, List<RaftPeerId> voters) {
+        RoleInfoProto role = info.getRoleInfoProto();
+        long silentMillis =
+                role.hasFollowerInfo()
+                        ? role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs()
+                        : 0;
+        if (silent.hasFailed(leader)) {
+            if (failedSince == null) {
+                failedSince = Timestamp.currentTime();
+            }
+            silentMillis = Math.max(silentMillis, silence.toMillis() + failedSince.elapsedTimeMs());
+        } else {
+            failedSince = null;
+        }
+        return silentMillis >= silence.toMillis()
+                && silentMillis
+                        >= dueMillis(silence, server.getId(), leader, voters, silent::isSilent);
     }
 
     /**
@@ -84,7 +131,11 @@ final class EarlyElection {
      * listener.
      */
     static long dueMillis(
-            Duration silence, RaftPeerId self, RaftPeerId leader, Collection<RaftPeerId> voters) {
+            Duration silence,
+            RaftPeerId self,
+            RaftPeerId leader,
+            Collection<RaftPeerId> voters,
+            Predicate<RaftPeerId> isSilent) {
         if (!voters.contains(self)) {
             return Long.MAX_VALUE;
         }
@@ -93,34 +144,29 @@ final class EarlyElection {
                 voters.stream()
                         .filter(voter -> !voter.equals(leader))
                         .filter(voter -> voter.toString().compareTo(name) < 0)
+                        .filter(isSilent.negate())
                         .count();
         return silence.plus(TURN.multipliedBy(before)).toMillis();
     }
 
-    private void ask(RaftPeerId leader, Collection<RaftPeer> voters, long term, TermIndex last) {
-        AtomicInteger votes = new AtomicInteger(1);
-        int majority = voters.size() / 2 + 1;
-        List<RaftPeerId> others =
-                voters.stream()
-                        .map(RaftPeer::getId)
-                        .filter(voter -> !voter.equals(leader) && !voter.equals(server.getId()))
-                        .toList();
-        AtomicInteger open = new AtomicInteger(others.size());
-        if (others.isEmpty()) {
-            isAsking.set(false); // with two voters, no majority exists without the leader
-        }
-        for (RaftPeerId other : others) {
-            Thread.ofVirtual()
-                    .name("metadata-prevote-" + other)
-                    .start(() -> {
-                        if (isGranted(other, term, last) && votes.incrementAndGet() == majority) {
-                            startElection(leader, last);
-                        }
-                        if (open.decrementAndGet() == 0) {
-                            isAsking.set(false);
-                        }
-                    });
-        }
+    /**
+     * @param needed the votes of others that make a majority
+     */
+    @SuppressWarnings("ReferenceEquality") // a later round may have equal fields
+    private void ask(RaftPeerId voter, Round asking, int needed) {
+        Thread.ofVirtual()
+                .name("metadata-prevote-" + voter)
+                .start(() -> {
+                    boolean isGranted = isGranted(voter, asking.term, asking.last);
+                    asked.remove(voter);
+                    if (isGranted
+                            && asking.granted.add(voter)
+                            && asking.granted.size() >= needed
+                            && round == asking) {
+                        round = null;
+                        startElection(asking.leader, asking.last);
+                    }
+                });
     }
 
     private boolean isGranted(RaftPeerId voter, long term, TermIndex last) {

@@ -8,6 +8,8 @@ import io.ashlar.metadata.engine.EngineStatus;
 import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.failover.FailoverTimers;
+import io.ashlar.metadata.ratis.server.SilentPeers;
 import io.ashlar.metadata.ratis.server.StaleLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,6 +24,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupInfoReply;
@@ -83,6 +87,7 @@ public final class RatisEngine implements ConsensusEngine {
                     Thread.ofPlatform().daemon().name("metadata-watchdog").factory());
 
     private final StaleLog staleLog = new StaleLog();
+    private final SilentPeers silent = new SilentPeers();
     private final RatisCalls calls = new RatisCalls();
     private final PeerAddresses addresses;
     private final LinkProbes probes;
@@ -123,6 +128,7 @@ public final class RatisEngine implements ConsensusEngine {
                         -1,
                         addresses::addressOf,
                         staleLog,
+                        silent,
                         () -> {
                             if (mayHaveVoted) {
                                 waitOutOlderElections(config);
@@ -150,6 +156,11 @@ public final class RatisEngine implements ConsensusEngine {
         } catch (RejectedExecutionException _) {
             // The engine is closed.
         }
+    }
+
+    @Override
+    public void useHeartbeats(Predicate<NodeId> isSilent, Supplier<FailoverTimers> timers) {
+        silent.use(peer -> isSilent.test(Peers.node(peer)), timers);
     }
 
     @Override
@@ -555,6 +566,7 @@ public final class RatisEngine implements ConsensusEngine {
                             former.applied(),
                             addresses::addressOf,
                             staleLog,
+                            silent,
                             () -> {},
                             new Ends());
         } catch (IOException | RuntimeException e) {

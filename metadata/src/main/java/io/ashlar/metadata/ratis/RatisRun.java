@@ -5,6 +5,7 @@ import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import io.ashlar.metadata.ratis.server.Appenders;
+import io.ashlar.metadata.ratis.server.SilentPeers;
 import io.ashlar.metadata.ratis.server.StaleLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -89,6 +90,7 @@ final class RatisRun implements AutoCloseable {
      *     nothing
      * @param addresses the Raft address of a node, for peers that ask
      * @param staleLog gets the commit indexes that leaders send
+     * @param silent what the heartbeats say
      * @param beforeStart called when the log has been opened, before this node takes part
      * @param ends not called once {@link #close} has been called
      */
@@ -100,6 +102,7 @@ final class RatisRun implements AutoCloseable {
             long applied,
             Function<NodeId, Optional<String>> addresses,
             StaleLog staleLog,
+            SilentPeers silent,
             Runnable beforeStart,
             Ends ends)
             throws IOException {
@@ -119,7 +122,7 @@ final class RatisRun implements AutoCloseable {
                         use,
                         properties,
                         adapter,
-                        staleLog.addTo(appenders.addTo(RaftTls.parameters(config))));
+                        silent.addTo(staleLog.addTo(appenders.addTo(RaftTls.parameters(config)))));
         boolean complete = false;
         try {
             RaftServer.Division division =
@@ -138,7 +141,7 @@ final class RatisRun implements AutoCloseable {
                     leaders,
                     appenders,
                     isOver,
-                    new EarlyElection(server, division, config.timing().electionMin()));
+                    new EarlyElection(server, division, config.timing().electionMin(), silent));
         } finally {
             if (!complete) {
                 isOver.set(true);

@@ -213,7 +213,11 @@ public final class ProjectView {
                         .filter(entry -> entry.index() >= since && isOwn(entry.token()))
                         .toList();
         return new Administration(
-                audit, Collections.emptySortedMap(), List.of(), state.administration().voters());
+                        audit,
+                        Collections.emptySortedMap(),
+                        List.of(),
+                        state.administration().voters())
+                .with(state.administration().failover());
     }
 
     private boolean isOwn(String name) {

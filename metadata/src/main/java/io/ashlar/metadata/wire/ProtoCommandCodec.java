@@ -171,6 +171,7 @@ public final class ProtoCommandCodec {
                     message.setResumeGroup(ProtoGroupCodec.toMessage(c));
             case ClusterCommand.ReportDivergence(var node) ->
                     message.setReportDivergence(node.value());
+            case ClusterCommand.SetFailover(var mode) -> message.setSetFailover(mode.label());
             case ClusterCommand.PreferSite(var site) -> message.setPreferSite(site);
             case LockCommand c -> ProtoLockCodec.write(message, c);
             case SnapshotCommand.SetSchedule c ->
@@ -306,6 +307,9 @@ public final class ProtoCommandCodec {
             case RESUME_GROUP -> ProtoGroupCodec.read(message.getResumeGroup());
             case REPORT_DIVERGENCE ->
                     new ClusterCommand.ReportDivergence(new NodeId(message.getReportDivergence()));
+            case SET_FAILOVER ->
+                    new ClusterCommand.SetFailover(
+                            ProtoStateCodec.failover(message.getSetFailover()));
             case PREFER_SITE -> new ClusterCommand.PreferSite(message.getPreferSite());
             case LOCK_SNAPSHOT,
                     TAKE_LOCKED,

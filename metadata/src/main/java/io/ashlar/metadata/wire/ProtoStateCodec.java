@@ -10,6 +10,7 @@ import io.ashlar.metadata.cluster.History;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.health.EventLog;
+import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
@@ -39,6 +40,9 @@ public final class ProtoStateCodec {
             }
         }
         message.setVoters(state.administration().voters());
+        if (state.administration().failover() != FailoverMode.AUTO) {
+            message.setFailover(state.administration().failover().label());
+        }
         for (Pool pool : state.pools().values()) {
             if (pool.striping().isSplit() || pool.inSyncMinWanted() != pool.inSyncMin()) {
                 message.addPoolChangesBuilder()
@@ -83,6 +87,10 @@ public final class ProtoStateCodec {
                 state.withAdministration(
                         state.administration()
                                 .withVoters(message.getVoters())
+                                .with(
+                                        message.getFailover().isEmpty()
+                                                ? FailoverMode.AUTO
+                                                : failover(message.getFailover()))
                                 .with(new EventLog(ProtoEventCodec.read(message.getEventsList()))));
         state = state.withMappingBook(ProtoMappingCodec.read(message));
         state = state.withProjects(ProtoProjectCodec.read(message));
@@ -116,6 +124,11 @@ public final class ProtoStateCodec {
         }
         history.diverged().forEach(node -> message.addDivergedNodes(node.value()));
         message.setHighestRemovedNode(history.highestRemovedId());
+    }
+
+    static FailoverMode failover(String label) {
+        return FailoverMode.ofLabel(label)
+                .orElseThrow(() -> new WireFormatException("an unknown failover setting"));
     }
 
     private static History history(Proto.State message) {

@@ -24,13 +24,23 @@ final class EarlyElectionTest {
     }
 
     @Test
+    void aSilentVoterHasNoTurn() {
+        // Protects a failover from waiting for a voter that is down, too.
+        assertThat(due("node4", "node1", "node3")).isEqualTo(1000);
+    }
+
+    @Test
     void whoHasNoVoteNeverStands() {
         // Ratis closes a server that stands without a vote.
         assertThat(due("node2", "node1")).isEqualTo(Long.MAX_VALUE);
     }
 
-    private static long due(String self, String leader) {
+    private static long due(String self, String leader, String... silent) {
         return EarlyElection.dueMillis(
-                SILENCE, RaftPeerId.valueOf(self), RaftPeerId.valueOf(leader), VOTERS);
+                SILENCE,
+                RaftPeerId.valueOf(self),
+                RaftPeerId.valueOf(leader),
+                VOTERS,
+                voter -> List.of(silent).contains(voter.toString()));
     }
 }

@@ -32,6 +32,7 @@ import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.locks.LockSettings;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.VolumePriority;
@@ -252,7 +253,8 @@ class ProtoCodecTest {
                                     new ClusterCommand.ReconfigureGroup.Change.Petition()),
                             1,
                             9),
-                    new ClusterCommand.ReportDivergence(new NodeId(2)));
+                    new ClusterCommand.ReportDivergence(new NodeId(2)),
+                    new ClusterCommand.SetFailover(FailoverMode.FAST));
 
     private static final List<Command> SAMPLES =
             Stream.<Command>concat(

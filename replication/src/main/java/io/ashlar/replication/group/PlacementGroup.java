@@ -736,7 +736,10 @@ public final class PlacementGroup {
                     withPrimary(active -> active.catchUps().onLearnDoneAck(from, ack));
             case GroupMessage.FetchReply reply ->
                     withPrimary(active -> active.repair().onFetchReply(reply));
-            case GroupMessage.ReadLeaseGrant lend -> localReads.onLend(from, lend);
+            case GroupMessage.ReadLeaseGrant lend ->
+                    localReads.onLend(from, lend, FailoverTimers.STANDARD);
+            case GroupMessage.ShortReadLeaseGrant(var lend) ->
+                    localReads.onLend(from, lend, FailoverTimers.FAST);
             case GroupMessage.Recall recall -> localReads.onRecall(from, recall);
             case GroupMessage.ReadLeaseRequest borrow ->
                     withPrimary(active -> active.readLeases().onBorrow(from, borrow));

@@ -31,7 +31,7 @@ public final class Leases {
     /** Replies kept per process. The newest may not count yet if the view lags. */
     private static final int ANSWERS_KEPT = 8;
 
-    private record Answer(long fromNanos, long configIndex) {}
+    private record Answer(long fromNanos, long leaseNanos, long configIndex) {}
 
     private static final long NEVER = Long.MIN_VALUE;
 
@@ -53,6 +53,10 @@ public final class Leases {
         boolean hasReleased;
 
         long answeredNanos = NEVER;
+
+        /** When it was last granted a lease of the standard duration. */
+        long grantedLongNanos = NEVER;
+
         int takeovers;
         boolean leaving;
         boolean wantsOut;
@@ -64,6 +68,10 @@ public final class Leases {
     private final ProcessId self;
     private final Map<ProcessId, Peer> peers = new HashMap<>();
     private final Map<NodeId, Peer> byNode = new HashMap<>();
+    private final long startedNanos;
+
+    /** When the last heartbeat that requested a short lease was sent. */
+    private long requestedShortNanos = NEVER;
 
     /** When all leases of this process end at the latest. */
     private long endNanos = NEVER;
@@ -76,6 +84,7 @@ public final class Leases {
         this.clock = clock;
         this.timers = timers;
         this.rules = rules;
+        this.startedNanos = clock.nanos();
     }
 
     private Peer peer(ProcessId process) {
@@ -83,14 +92,22 @@ public final class Leases {
                 process, p -> byNode.compute(p.node(), (n, old) -> new Peer()));
     }
 
+    /** Called before a heartbeat that requests a short lease is sent. */
+    public synchronized void onShortRequest(long sentNanos) {
+        requestedShortNanos = sentNanos;
+    }
+
     /**
      * Answers a heartbeat, unless a takeover request against its sender is open. An isolated sender
      * gets a reply that grants no lease and does not restart the grace period. So does one that
      * {@code isDenied}.
+     *
+     * @param granted the timers whose lease the sender will assume
      */
     public synchronized Optional<HeartbeatReply> onHeartbeat(
             ProcessId from,
             Heartbeat heartbeat,
+            FailoverTimers granted,
             long configIndex,
             int freePercent,
             boolean isDenied) {
@@ -106,6 +123,9 @@ public final class Leases {
         } else {
             peer.answeredNanos = clock.nanos();
             peer.hasReleased = false;
+            if (granted == FailoverTimers.STANDARD) {
+                peer.grantedLongNanos = peer.answeredNanos;
+            }
         }
         return Optional.of(
                 new HeartbeatReply(
@@ -131,7 +151,11 @@ public final class Leases {
             peer.fullDevices = List.of();
         }
         long fromNanos = rules.has(Rule.LEASE_FROM_SENT) ? answer.sentNanos() : clock.nanos();
-        peer.answers.addLast(new Answer(fromNanos, answer.configIndex()));
+        // A reply does not say what was requested. To assume the short lease is always safe.
+        boolean mayBeShort =
+                requestedShortNanos != NEVER && answer.sentNanos() - requestedShortNanos <= 0;
+        FailoverTimers granted = mayBeShort ? FailoverTimers.FAST : FailoverTimers.STANDARD;
+        peer.answers.addLast(new Answer(fromNanos, granted.leaseNanos(), answer.configIndex()));
         if (peer.answers.size() > ANSWERS_KEPT) {
             peer.answers.removeFirst();
         }
@@ -158,7 +182,7 @@ public final class Leases {
         for (Answer answer : peer.answers) {
             if ((answer.configIndex <= viewIndex || !rules.has(Rule.LEASE_INDEX))
                     && (releasedNanos == NEVER || answer.fromNanos - releasedNanos > 0)
-                    && now - answer.fromNanos < timers.get().leaseNanos()) {
+                    && now - answer.fromNanos < answer.leaseNanos) {
                 return true;
             }
         }
@@ -295,10 +319,19 @@ public final class Leases {
     }
 
     private boolean isGraceOver(Peer peer, long sinceNanos) {
-        long last = peer.answeredNanos == NEVER ? sinceNanos : peer.answeredNanos;
-        return !rules.has(Rule.GRACE)
-                || peer.hasReleased
-                || clock.nanos() - last > timers.get().graceNanos();
+        if (!rules.has(Rule.GRACE) || peer.hasReleased) {
+            return true;
+        }
+        long now = clock.nanos();
+        long longGraceNanos = FailoverTimers.STANDARD.graceNanos();
+        if (peer.answeredNanos == NEVER) {
+            return now - sinceNanos > longGraceNanos;
+        }
+        // This node's former process may have granted a long lease just before it ended.
+        long grantedLongNanos =
+                peer.grantedLongNanos == NEVER ? startedNanos : peer.grantedLongNanos;
+        return now - peer.answeredNanos > timers.get().graceNanos()
+                && (now - grantedLongNanos > longGraceNanos || !rules.has(Rule.GRACE_AS_GRANTED));
     }
 
     /**

@@ -7,11 +7,13 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
+import io.ashlar.metadata.Isolation;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.ClusterSettings;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.failover.FailoverTimers;
+import io.ashlar.metadata.failover.TimerChoice;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Sides;
@@ -89,6 +91,7 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
     private static final int FILLS_PER_SOURCE_MAX = 4;
 
     private static final int HEARTBEATS_PER_POSITION = 8;
+    private static final int HEARTBEATS_TO_SILENCE = 3;
 
     private record ConfigIndex(ControlState of, long index) {}
 
@@ -101,6 +104,7 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
     private final GroupClients clients;
     private final RequestAdmission admission;
     private final Leases leases;
+    private final TimerChoice timerChoice;
     private final LinkWatch links;
     private final DataLinks dataLinks;
     private final LeaseRelease release;
@@ -145,6 +149,7 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
         this.livenessShard = livenessShard;
         this.leases = new Leases(transport.self(), clock, metadata::timers, rules);
         this.release = new LeaseRelease(leases, rules);
+        this.timerChoice = metadata.timerChoice();
         this.admission = new RequestAdmission(transport);
         this.clients = new GroupClients(shards, transport, metadata.state());
         this.links = new LinkWatch(transport.self().node(), clock, metadata::timers);
@@ -217,6 +222,7 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
         watches.add(fragments::stop);
         watches.add(latencies.watchDevices());
         watches.addAll(clients.watch(environment.metadata()));
+        environment.metadata().useHeartbeats(this::isSilent);
         livenessShard.execute(() -> sendHeartbeats(1));
     }
 
@@ -321,6 +327,19 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
     /** The same within a given time. */
     public boolean isReachable(ProcessId process, long withinNanos) {
         return process.equals(environment.self()) || !leases.isUnresponsive(process, withinNanos);
+    }
+
+    /** Whether a node has missed a few heartbeats, while a majority of the voters has not. */
+    private boolean isSilent(NodeId node) {
+        MetadataClient metadata = environment.metadata();
+        long nanos = HEARTBEATS_TO_SILENCE * environment.timers().heartbeatNanos();
+        NodeRecord record = metadata.state().nodes().get(node);
+        return record != null
+                && !isReachable(record.process(), nanos)
+                && !Isolation.isIsolated(
+                        metadata,
+                        environment.self().node(),
+                        process -> isReachable(process, nanos));
     }
 
     /** The broken links, and the slow links and nodes, known to this node. */
@@ -430,8 +449,14 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
         if (count % HEARTBEATS_PER_POSITION == 0) {
             environment.metadata().state().nodes().keySet().forEach(this::sendPosition);
         }
+        long intervalNanos = environment.timers().heartbeatNanos();
+        long dueNanos = environment.clock().nanos() + intervalNanos;
         livenessShard.schedule(
-                environment.timers().heartbeatNanos(), () -> sendHeartbeats(count + 1));
+                intervalNanos,
+                () -> {
+                    timerChoice.onDelay(environment.clock().nanos() - dueNanos);
+                    sendHeartbeats(count + 1);
+                });
     }
 
     private void sendPosition(NodeId to) {
@@ -447,6 +472,7 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
         Set<NodeId> nodes = environment.metadata().state().nodes().keySet();
         Sides sides = sides();
         dataLinks.probe();
+        TimerChoice.Announcement choice = timerChoice.update(environment.metadata().state());
         boolean hasSignals =
                 environment.metadata().state().versions().active() >= Signal.FORMAT_VERSION;
         if (hasSignals && environment.raft().poll()) {
@@ -462,7 +488,7 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
                         environment.handOvers().isAt(ShutdownStage.ANNOUNCED),
                         environment.handOvers().isAt(ShutdownStage.LEAVING_GROUPS),
                         links.update(nodes, sides, dataLinks.broken()));
-        sendToOthers(nodes, heartbeat);
+        sendToOthers(nodes, announcing(choice, heartbeat));
         if (isReleased) {
             sendToOthers(nodes, Signal.LEASES_RELEASED);
         } else if (release.hasJustBegun()) {
@@ -483,6 +509,15 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
                 environment.transport().send(Lane.LIVENESS, node, message);
             }
         }
+    }
+
+    private LeaseMessage announcing(
+            TimerChoice.Announcement choice, LeaseMessage.Heartbeat heartbeat) {
+        boolean isShort = choice.timers() == FailoverTimers.FAST;
+        if (isShort) {
+            leases.onShortRequest(heartbeat.sentNanos());
+        }
+        return choice.isReady() ? new LeaseMessage.ReadyHeartbeat(isShort, heartbeat) : heartbeat;
     }
 
     private long newestConfigIndex() {
@@ -518,7 +553,17 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
         @Override
         public void receive(ProcessId from, PeerMessage message) {
             switch ((LeaseMessage) message) {
-                case LeaseMessage.Heartbeat heartbeat -> onHeartbeat(from, heartbeat);
+                case LeaseMessage.Heartbeat heartbeat -> {
+                    timerChoice.onPeer(from.node(), false);
+                    onHeartbeat(from, heartbeat, FailoverTimers.STANDARD);
+                }
+                case LeaseMessage.ReadyHeartbeat(boolean isShort, var heartbeat) -> {
+                    timerChoice.onPeer(from.node(), true);
+                    onHeartbeat(
+                            from,
+                            heartbeat,
+                            isShort ? FailoverTimers.FAST : FailoverTimers.STANDARD);
+                }
                 case Signal signal -> onSignal(from, signal);
                 case LeaseMessage.Position position -> onPosition(from, position);
                 case LeaseMessage.Working report ->
@@ -527,13 +572,17 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
                 case LeaseMessage.FullDevices(var full) -> leases.onFullDevices(from, full);
                 case LeaseMessage.LowDevices(var low) -> leases.onLowDevices(from, low);
                 case LeaseMessage.HeartbeatReply answer -> {
+                    if (answer.incarnation() == environment.self().incarnation()) {
+                        timerChoice.onDelay(environment.clock().nanos() - answer.sentNanos());
+                    }
                     leases.onAnswer(from, answer);
                     latencies.onHeartbeatReply(from, answer);
                 }
             }
         }
 
-        private void onHeartbeat(ProcessId from, LeaseMessage.Heartbeat heartbeat) {
+        private void onHeartbeat(
+                ProcessId from, LeaseMessage.Heartbeat heartbeat, FailoverTimers granted) {
             links.onHeartbeat(from.node(), heartbeat.unreachable());
             dataLinks.onHeartbeat(from.node(), heartbeat.isolated());
             int freePercent = devices.freePercent();
@@ -549,6 +598,7 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
             leases.onHeartbeat(
                             from,
                             heartbeat,
+                            granted,
                             newestConfigIndex(),
                             freePercent,
                             dataLinks.deniesLease(from.node()))

@@ -5,6 +5,7 @@ import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.PgId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
@@ -33,6 +34,7 @@ public sealed interface GroupMessage extends PeerMessage
                 GroupMessage.Resign,
                 GroupMessage.ReadLeaseRequest,
                 GroupMessage.ReadLeaseGrant,
+                GroupMessage.ShortReadLeaseGrant,
                 GroupMessage.Recall,
                 GroupMessage.Returned,
                 ForwardMessage,
@@ -671,6 +673,31 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
+    /** Grants a read lease of the fast timers' duration. */
+    record ShortReadLeaseGrant(ReadLeaseGrant grant) implements GroupMessage {
+        static final int TYPE = 0x0119;
+
+        @Override
+        public PgId pg() {
+            return grant.pg();
+        }
+
+        @Override
+        public int type() {
+            return TYPE;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(4).wire();
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            grant.encode(out);
+        }
+    }
+
     /** Recalls a read lease. The secondary must acknowledge. */
     record Recall(PgId pg, long primaryEpoch, long incarnation, long recallId)
             implements GroupMessage {
@@ -733,6 +760,7 @@ public sealed interface GroupMessage extends PeerMessage
             case Resign.TYPE -> Resign.decode(in);
             case ReadLeaseRequest.TYPE -> ReadLeaseRequest.decode(in);
             case ReadLeaseGrant.TYPE -> ReadLeaseGrant.decode(in);
+            case ShortReadLeaseGrant.TYPE -> new ShortReadLeaseGrant(ReadLeaseGrant.decode(in));
             case Recall.TYPE -> Recall.decode(in);
             case Returned.TYPE -> Returned.decode(in);
             case ForwardMessage.PrepareByReference.TYPE ->

@@ -56,6 +56,31 @@ public sealed interface LeaseMessage extends PeerMessage {
     }
 
     /**
+     * The heartbeat of a process that is ready for the fast timers. A plain one says that its
+     * sender is not, and assumes the standard lease.
+     *
+     * @param isShort whether the sender will assume only the fast timers' lease
+     */
+    record ReadyHeartbeat(boolean isShort, Heartbeat heartbeat) implements LeaseMessage {
+        static final int TYPE = 0x0208;
+
+        @Override
+        public int type() {
+            return TYPE;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(4).wire();
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            heartbeat.encode(out.writeBoolean(isShort));
+        }
+    }
+
+    /**
      * The reply to a heartbeat.
      *
      * @param incarnation the heartbeat's sender. Its successor may receive the reply, and has a
@@ -316,6 +341,9 @@ public sealed interface LeaseMessage extends PeerMessage {
                                     Wire.readLong(in), Wire.readLong(in), Wire.readLong(in)),
                             Wire.readLong(in));
             case SilentData.TYPE -> new SilentData(readNodes(in));
+            case ReadyHeartbeat.TYPE ->
+                    new ReadyHeartbeat(
+                            Wire.readBoolean(in), (Heartbeat) decode(Heartbeat.TYPE, in));
             case Working.TYPE -> new Working(readNodes(in));
             case FullDevices.TYPE -> new FullDevices(readDevices(in));
             case LowDevices.TYPE -> new LowDevices(readDevices(in));

@@ -26,12 +26,14 @@
  * 0x0114 PrepareByReference primary → member        an entry whose data is in the member's own request
  * 0x0115 DataMissing       member → primary         that request is gone; the data must be resent
  * 0x0118 Resign            primary → member         ends the term after a device failure
+ * 0x0119 ShortReadLeaseGrant primary → member       grants a read lease under the fast timers
  * 0x0120 ListChunks        primary → member         requests a chunk list, for scrub
  * 0x0121 Chunks            member → primary         the list
  * 0x0122 Inspect           primary → member         requests the checksums of a range
  * 0x0123 Inspected         member → primary         the checksums, and the corrupt blocks
  * 0x0201 Heartbeat         any → any                requests a lease
  * 0x0202 HeartbeatReply    any → any                grants it
+ * 0x0208 ReadyHeartbeat    any → any                a heartbeat that may request a short lease
  * 0x0211 Probe             any → any                requests a reply on the data lane
  * 0x0212 ProbeReply        any → any                the reply
  * 0x0213 LatencyReport     any → any                latencies; from the leader, the slow components

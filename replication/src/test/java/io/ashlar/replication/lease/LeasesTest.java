@@ -16,7 +16,8 @@ class LeasesTest {
     private final ProcessId other = new ProcessId(new NodeId(2), 7);
     private long now = 1_000_000_000_000L;
     private final ProcessId self = new ProcessId(new NodeId(1), 4);
-    private final Leases leases = new Leases(self, () -> now, () -> TIMERS, PgRules.ALL);
+    private FailoverTimers present = TIMERS;
+    private final Leases leases = new Leases(self, () -> now, () -> present, PgRules.ALL);
 
     /** Hole P3: an answer that waited in a stopped process's socket is as old as its beacon. */
     @Test
@@ -68,6 +69,7 @@ class LeasesTest {
                         leases.onHeartbeat(
                                 other,
                                 new Heartbeat(1, false, false, false, List.of()),
+                                TIMERS,
                                 5,
                                 50,
                                 false))
@@ -80,6 +82,7 @@ class LeasesTest {
                         leases.onHeartbeat(
                                 other,
                                 new Heartbeat(2, false, false, false, List.of()),
+                                TIMERS,
                                 5,
                                 50,
                                 false))
@@ -89,6 +92,7 @@ class LeasesTest {
                         leases.onHeartbeat(
                                 other,
                                 new Heartbeat(3, false, false, false, List.of()),
+                                TIMERS,
                                 5,
                                 50,
                                 false))
@@ -110,6 +114,7 @@ class LeasesTest {
                         leases.onHeartbeat(
                                 other,
                                 new Heartbeat(1, false, false, false, List.of()),
+                                TIMERS,
                                 5,
                                 50,
                                 false))
@@ -135,7 +140,8 @@ class LeasesTest {
         assertThat(leases.areFresh(others, 5)).isFalse();
         leases.onAnswer(other, new HeartbeatReply(4, now, 5, 50));
         assertThat(leases.areFresh(others, 5)).isFalse();
-        leases.onHeartbeat(other, new Heartbeat(1, false, false, false, List.of()), 5, 50, false);
+        leases.onHeartbeat(
+                other, new Heartbeat(1, false, false, false, List.of()), TIMERS, 5, 50, false);
         assertThat(leases.areFresh(others, 5)).isTrue();
         assertThat(leases.areFresh(others, 4)).isFalse();
         now += TIMERS.leaseNanos() / 2 + 1;
@@ -159,5 +165,38 @@ class LeasesTest {
         now += 2 * TIMERS.graceNanos();
         leases.onAnswer(other, new HeartbeatReply(4, now, 5, 40));
         assertThat(leases.freePercent()).isEqualTo(40);
+    }
+
+    @Test
+    void theShortGraceWaitsForLongLeasesAlsoOfTheFormerProcess() {
+        // Protects a primary that still uses the standard timers from a second primary.
+        present = FailoverTimers.FAST;
+        for (FailoverTimers first : List.of(FailoverTimers.FAST, FailoverTimers.STANDARD)) {
+            answer(first); // the first time, this process has just started
+            answer(FailoverTimers.FAST);
+            now += TIMERS.graceNanos();
+            assertThat(leases.mayTakeOver(other, 0)).isFalse();
+            now++;
+            assertThat(leases.mayTakeOver(other, 0)).isTrue();
+        }
+        answer(FailoverTimers.FAST);
+        now += FailoverTimers.FAST.graceNanos() + 1;
+        assertThat(leases.mayTakeOver(other, 0)).isTrue();
+    }
+
+    @Test
+    void aLeaseThatWasRequestedShortStaysShortUnderTheStandardTimers() {
+        // Protects reads: the secondary waits only the short grace period for it.
+        leases.onShortRequest(now);
+        leases.onAnswer(other, new HeartbeatReply(self.incarnation(), now, 5, 50));
+        now += FailoverTimers.FAST.leaseNanos() - 1;
+        assertThat(leases.holds(other, 5)).isTrue();
+        now++;
+        assertThat(leases.holds(other, 5)).isFalse();
+    }
+
+    private void answer(FailoverTimers granted) {
+        leases.onHeartbeat(
+                other, new Heartbeat(1, false, false, false, List.of()), granted, 5, 50, false);
     }
 }

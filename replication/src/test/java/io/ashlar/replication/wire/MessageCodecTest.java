@@ -172,7 +172,12 @@ class MessageCodecTest {
                 new LeaseMessage.SilentData(List.of(new NodeId(3))),
                 new LatencyMessage.HangReport(List.of(DEVICE), List.of(), List.of(DEVICE)),
                 new FragmentMessage.Find(1, DEVICE, HOME, CHUNK),
-                new LeaseMessage.Position(new Timeline.Segment(3, 40, -5), 47));
+                new LeaseMessage.Position(new Timeline.Segment(3, 40, -5), 47),
+                new LeaseMessage.ReadyHeartbeat(
+                        true,
+                        new LeaseMessage.Heartbeat(5, false, true, false, List.of(new NodeId(2)))),
+                new GroupMessage.ShortReadLeaseGrant(
+                        new GroupMessage.ReadLeaseGrant(PG, 4, 9, -77)));
     }
 
     private static PeerMessage response(PgReply reply) {

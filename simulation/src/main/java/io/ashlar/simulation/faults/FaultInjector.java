@@ -1,6 +1,8 @@
 package io.ashlar.simulation.faults;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimRandom;
@@ -48,6 +50,13 @@ public final class FaultInjector {
                     random.pick(List.of(1_000L, 4_000L, 9_000L)) * SimWorld.MILLI);
         }
 
+        /** One more kind. */
+        public Settings and(FaultKind kind) {
+            Set<FaultKind> more = EnumSet.of(kind);
+            more.addAll(kinds);
+            return with(more);
+        }
+
         /** Other kinds, at the same rate. */
         public Settings with(Set<FaultKind> others) {
             return new Settings(others, gapNanosMin, gapNanosMax, lengthNanosMax);
@@ -78,13 +87,17 @@ public final class FaultInjector {
     private boolean hasSlowDisk;
     private int disksLost;
     private int injected;
+    private FailoverMode failover = FailoverMode.AUTO;
 
     public FaultInjector(SimWorld world, FaultTarget target, Settings settings) {
         this.world = world;
         this.target = target;
         this.settings = settings;
         this.random = world.random().split();
-        this.kinds = List.copyOf(EnumSet.copyOf(settings.kinds()));
+        this.kinds =
+                EnumSet.copyOf(settings.kinds()).stream()
+                        .filter(kind -> kind != FaultKind.CHANGE_TIMERS)
+                        .toList();
         this.decaying = random.nextLong();
         this.ambushes = new Ambushes(this, target, random);
     }
@@ -93,6 +106,9 @@ public final class FaultInjector {
         // Detecting it takes a third of the run.
         if (kinds.contains(FaultKind.SLOW_DISK)) {
             inject(FaultKind.SLOW_DISK);
+        }
+        if (settings.kinds().contains(FaultKind.CHANGE_TIMERS)) {
+            inject(FaultKind.CHANGE_TIMERS);
         }
         world.after(gap(), this::next);
     }
@@ -126,11 +142,15 @@ public final class FaultInjector {
         if (stopped) {
             return;
         }
-        if (!isSuspended) {
+        injectAny();
+        world.after(gap(), this::next);
+    }
+
+    private void injectAny() {
+        if (!stopped && !isSuspended) {
             injected++;
             inject(random.pick(kinds));
         }
-        world.after(gap(), this::next);
     }
 
     /** Undoes a fault later, unless everything has been healed by then. */
@@ -175,6 +195,22 @@ public final class FaultInjector {
                             random.skewed(SimWorld.MILLI, 50 * SimWorld.MILLI),
                             () -> flickerRoom(node, times - 1));
                 });
+    }
+
+    private void changeTimers() {
+        if (stopped) {
+            return;
+        }
+        FailoverMode mode = random.chance(0.6) ? FailoverMode.FAST : FailoverMode.STANDARD;
+        if (!isSuspended) {
+            target.submit(new ClusterCommand.SetFailover(mode));
+        }
+        if (mode != failover && random.chance(0.7)) {
+            // A fault while leases of both lengths are running.
+            world.after(random.between(100 * SimWorld.MILLI, SimWorld.SECOND), this::injectAny);
+        }
+        failover = mode;
+        world.after(random.between(SimWorld.SECOND, 4 * SimWorld.SECOND), this::changeTimers);
     }
 
     private void inject(FaultKind kind) {
@@ -266,6 +302,7 @@ public final class FaultInjector {
                         });
                 later(() -> target.fillDisk(node, false, false));
             }
+            case CHANGE_TIMERS -> changeTimers();
             case FLICKER_ROOM -> flickerRoom(node, 40);
             case MOVE_REPLICAS -> target.nodes().forEach(target::moveReplicas);
             case HANG_DISK -> target.hangDisk(node, 3 * length());

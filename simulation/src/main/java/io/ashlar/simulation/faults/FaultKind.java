@@ -120,7 +120,9 @@ public enum FaultKind {
     /** Nodes of an older build restart with the current one. */
     UPGRADE_NODE(Frequency.ON_REQUEST),
     /** One lane is blocked, or large messages are lost, at a node or on one link. */
-    BREAK_LANE(Frequency.ON_REQUEST);
+    BREAK_LANE(Frequency.ON_REQUEST),
+    /** The setting of the failover timers keeps changing, beside the other faults. */
+    CHANGE_TIMERS(Frequency.ON_REQUEST);
 
     /** How many of the runs enable a kind. */
     enum Frequency {

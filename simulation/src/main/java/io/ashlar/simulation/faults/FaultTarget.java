@@ -2,6 +2,8 @@ package io.ashlar.simulation.faults;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
 import io.ashlar.simulation.world.SimNetwork;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +20,9 @@ public interface FaultTarget {
     SimNetwork network();
 
     boolean isUp(NodeId node);
+
+    /** Applies a command at once. */
+    Outcome submit(Command command);
 
     /** The node that owns a volume in the newest state. */
     NodeId owner(VolumeId volume);

@@ -126,6 +126,11 @@ public final class Mutants {
                             Scenario.ANYTHING,
                             20),
                     Mutant.of(
+                            PgRules.Rule.GRACE_AS_GRANTED,
+                            "a secondary waits only the short grace period after it granted a long lease",
+                            Scenario.CHANGED_TIMERS,
+                            100),
+                    Mutant.of(
                             PgRules.Rule.BIND_PROPOSAL,
                             "a proposed member's answers and leases are not needed yet",
                             Scenario.ANYTHING,

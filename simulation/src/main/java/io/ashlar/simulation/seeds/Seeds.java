@@ -112,7 +112,7 @@ public final class Seeds {
     }
 
     private static long next() {
-        return FRESH.between(1_000_000, 999_999_999);
+        return FRESH.between(1_000_000, 2 * Run.CHANGED_TIMERS_SEED_MIN);
     }
 
     /**

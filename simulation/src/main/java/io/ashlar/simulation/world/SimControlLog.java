@@ -2,6 +2,7 @@ package io.ashlar.simulation.world;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.LeaderContact;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.rules.Result;
@@ -10,8 +11,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +60,7 @@ public final class SimControlLog {
     private static final long RETRY_NANOS = 50 * SimWorld.MILLI;
     private static final long ELECTION_NANOS_MIN = 300 * SimWorld.MILLI;
     private static final long ELECTION_NANOS_MAX = 2 * SimWorld.SECOND;
+    private static final long FAST_ELECTION_NANOS_MAX = 500 * SimWorld.MILLI;
 
     /** How long an isolated leader stays leader: the time that the real one takes to step down. */
     private static final long DEAF_LEAD_NANOS = 3 * SimWorld.SECOND;
@@ -274,9 +278,19 @@ public final class SimControlLog {
         leader = null;
         if (!electing) {
             electing = true;
-            world.after(random.between(ELECTION_NANOS_MIN, ELECTION_NANOS_MAX), this::elect);
+            boolean isFast = timers().equals(Set.of(FailoverTimers.FAST));
+            long nanosMax = isFast ? FAST_ELECTION_NANOS_MAX : ELECTION_NANOS_MAX;
+            world.after(random.between(ELECTION_NANOS_MIN, nanosMax), this::elect);
         }
         return null;
+    }
+
+    /** The failover timers that the running processes use. */
+    public Set<FailoverTimers> timers() {
+        return views.entrySet().stream()
+                .filter(view -> takesPart(view.getKey()))
+                .map(view -> view.getValue().timers())
+                .collect(Collectors.toSet());
     }
 
     private void elect() {

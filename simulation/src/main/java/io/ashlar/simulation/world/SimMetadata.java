@@ -3,6 +3,7 @@ package io.ashlar.simulation.world;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.engine.LeaderContact;
+import io.ashlar.metadata.failover.TimerChoice;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
@@ -34,6 +35,7 @@ public final class SimMetadata implements MetadataClient {
     private final SimControlLog log;
     private final SimProcess process;
     private final SimRandom random;
+    private final TimerChoice timerChoice;
     private final List<Watch> watches = new ArrayList<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private int position;
@@ -49,6 +51,7 @@ public final class SimMetadata implements MetadataClient {
         this.log = log;
         this.process = process;
         this.random = log.random().split();
+        this.timerChoice = new TimerChoice(process.clock());
         this.position = position;
         this.state = log.stateAt(position);
     }
@@ -125,6 +128,11 @@ public final class SimMetadata implements MetadataClient {
                 watch.listener.accept(state);
             }
         });
+    }
+
+    @Override
+    public TimerChoice timerChoice() {
+        return timerChoice;
     }
 
     @Override

@@ -101,8 +101,8 @@ final class NewerFormats {
                     "replication",
                     "service/ReplicationNode",
                     new Edit(
-                            "send(Lane.LIVENESS, node, heartbeat)",
-                            "send(Lane.LIVENESS, node, environment.metadata().state().versions().formats() == %s ? new NextHeartbeat(heartbeat) : heartbeat)"
+                            "send(Lane.LIVENESS, node, message)",
+                            "send(Lane.LIVENESS, node, environment.metadata().state().versions().formats() == %s ? new NextHeartbeat(message) : message)"
                                     .formatted(NEXT)),
                     new Edit("return LeaseMessage.LAST_TYPE", "@ + 1"),
                     new Edit(
@@ -111,7 +111,7 @@ final class NewerFormats {
                     new Edit(
                             "private final class LeaseFamily",
                             """
-                            private record NextHeartbeat(LeaseMessage.Heartbeat heartbeat) implements PeerMessage {
+                            private record NextHeartbeat(LeaseMessage heartbeat) implements PeerMessage {
                                 static boolean isReported;
                                 public int type() { return LeaseMessage.LAST_TYPE + 1; }
                                 public int wireVersion() { return %s.wire(); }

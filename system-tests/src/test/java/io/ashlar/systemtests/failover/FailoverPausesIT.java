@@ -28,8 +28,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(WithCluster.class)
 @Tag("failover")
 final class FailoverPausesIT {
-    private static final String VOLUME = "pauses";
+
     private static final int KILLS = Integer.getInteger("ashlar.kills", 6);
+    private static final int FAST_KILLS = Integer.getInteger("ashlar.kills", 2);
     private static final Duration FLOW = Duration.ofSeconds(1);
     private static final Duration GOES_ON = Duration.ofMinutes(2);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
@@ -37,33 +38,62 @@ final class FailoverPausesIT {
     /** What hosts may have to wait, in milliseconds, on a quiet machine. */
     private static final int GOAL = 3_000;
 
+    private static final int FAST_GOAL = 1_000;
     private static final int STOP_GOAL = 500;
 
     @Test
     void aKilledOwnerIsAShortPause(DevCluster cluster) throws Exception {
         // Protects hosts whose applications give up after some seconds; no byte may be wrong.
-        int lun = cluster.volume(VOLUME, "128MiB");
+        long worst = kills(cluster, "pauses", "standard", KILLS);
+        Goal.atMost("longest wait of a host whose owner was killed", worst, GOAL, "ms");
+    }
+
+    @Test
+    void theFastTimersShortenIt(DevCluster cluster) throws Exception {
+        // Protects the early election and the short leases, between real processes.
+        long worst = kills(cluster, "fast-pauses", "fast", FAST_KILLS);
+        Goal.atMost("longest wait after a kill, with the fast timers", worst, FAST_GOAL, "ms");
+    }
+
+    private static void setFailover(DevCluster cluster, String mode) throws Exception {
+        cluster.api(1).change("PATCH", "/v1/settings", "{\"failover\": \"" + mode + "\"}");
+    }
+
+    /** The longest wait over all kills, in milliseconds. */
+    private static long kills(DevCluster cluster, String volume, String timers, int count)
+            throws Exception {
+        setFailover(cluster, timers);
+        int lun = cluster.volume(volume, "128MiB");
         VerifyingLoad load = new VerifyingLoad(LoadPlan.DEFAULT.withSeed(6));
         Pauses ofOwners = new Pauses("owner");
         Pauses ofLeaders = new Pauses("owner that leads Raft");
-        try (MultipathClient host =
-                cluster.host("pauses", lun, MultipathOptions.DEFAULT, 1, 2, 3)) {
+        try (MultipathClient host = cluster.host(volume, lun, MultipathOptions.DEFAULT, 1, 2, 3)) {
             load.fill(host);
-            for (int kill = 1; kill <= KILLS; kill++) {
+            for (int kill = 1; kill <= count; kill++) {
                 int leader = cluster.api(1).status().path("leader").asInt();
                 boolean leads = kill % 2 == 0;
                 int owner = leads ? leader : leader % DevCluster.NODES + 1;
-                cluster.own(owner, VOLUME);
+                cluster.own(owner, volume);
+                Waiting.until(
+                        "the " + timers + " timers apply",
+                        GOES_ON,
+                        () ->
+                                cluster.api(1)
+                                        .status()
+                                        .path("failoverTimers")
+                                        .asString()
+                                        .equals(timers));
                 (leads ? ofLeaders : ofOwners).add(kill(cluster, load, host, owner, leads));
             }
             load.verifyAll(host);
             assertThat(host.log().violations()).isEmpty();
+        } finally {
+            setFailover(cluster, "auto");
         }
         System.out.println(ofOwners);
         System.out.println(ofLeaders);
         cluster.assertReplicasEqual();
-        long worst = Math.max(ofOwners.max(), ofLeaders.max());
-        Goal.atMost("longest wait of a host whose owner was killed", worst, GOAL, "ms");
+        return Math.max(ofOwners.max(), ofLeaders.max());
     }
 
     @Test

@@ -67,6 +67,14 @@ public final class Liveness {
         return heard != null && clock.nanos() - heard <= silenceMaxNanos;
     }
 
+    /** Whether a process has been silent for this long, but not yet for the path timeout. */
+    public boolean hasNewlySilent(long silenceNanos) {
+        long now = clock.nanos();
+        return heardNanos.values().stream()
+                .anyMatch(
+                        heard -> now - heard > silenceNanos && now - heard <= pathSilenceMaxNanos);
+    }
+
     /** Restarts all timeouts, after this process itself was paused. */
     void restart() {
         long now = clock.nanos();

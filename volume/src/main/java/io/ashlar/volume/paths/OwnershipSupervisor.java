@@ -73,9 +73,15 @@ public final class OwnershipSupervisor {
         this.checkedNanos = clock.nanos();
     }
 
-    /** Called about every heartbeat interval. */
-    public void onTimer() {
-        long now = clock.nanos();
+    /**
+     * Called between two calls of {@link #onTimer}, so that their distance is not taken for a
+     * pause.
+     */
+    public void onLightTick() {
+        checkStall(clock.nanos());
+    }
+
+    private void checkStall(long now) {
         boolean wasStalled = now - checkedNanos > silenceMaxNanos() / 2;
         checkedNanos = now;
         if (wasStalled) {
@@ -83,6 +89,12 @@ public final class OwnershipSupervisor {
             liveness.restart();
             lostSinceNanos.clear();
         }
+    }
+
+    /** Called about every heartbeat interval. */
+    public void onTimer() {
+        long now = clock.nanos();
+        checkStall(now);
         if (!metadata.isLeader() || isIsolated.getAsBoolean()) {
             lostSinceNanos.clear();
             return; // every node tracks liveness, so a new leader already knows which nodes are

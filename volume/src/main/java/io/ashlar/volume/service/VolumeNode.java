@@ -15,6 +15,7 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolLayout;
+import io.ashlar.metadata.failover.FailoverTimers;
 import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
@@ -107,6 +108,9 @@ import org.slf4j.LoggerFactory;
 public final class VolumeNode {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeNode.class);
 
+    /** Under the fast timers, the light ticks between two full ones, except during a failover. */
+    private static final int LIGHT_TICKS = 2;
+
     private final ProcessId self;
     private final Clock clock;
     private final RandomSource random;
@@ -137,7 +141,7 @@ public final class VolumeNode {
     private final VolumeStatistics statistics = new VolumeStatistics();
     private final Certificates certificates = new Certificates();
     private long tickNanos;
-
+    private int lightTicks;
     private volatile boolean isStopped;
 
     /** Cancels each loop's view watch. Added by that loop. */
@@ -244,8 +248,7 @@ public final class VolumeNode {
                             settings,
                             rules,
                             process ->
-                                    liveness.isHeard(
-                                            process, settings.ownerSilenceNanos(metadata.timers())),
+                                    liveness.isHeard(process, settings.ownerSilenceMax().toNanos()),
                             known,
                             counters,
                             statistics,
@@ -348,9 +351,23 @@ public final class VolumeNode {
         if (isStopped) {
             return;
         }
-        long interval = settings.heartbeatInterval().toNanos();
-        shard.schedule(interval - random.nextInt((int) (interval / 8) + 1), this::onTimer);
+        FailoverTimers timers = metadata.timers();
+        long interval = settings.heartbeatNanos(timers);
+        long delay = interval - random.nextInt((int) (interval / 8) + 1);
         long now = clock.nanos();
+        shard.schedule(
+                delay,
+                () -> {
+                    metadata.timerChoice().onDelay(clock.nanos() - now - delay);
+                    onTimer();
+                });
+        if (timers == FailoverTimers.FAST
+                && !liveness.hasNewlySilent(timers.silenceNanos())
+                && lightTicks++ < LIGHT_TICKS) {
+            onLightTick();
+            return;
+        }
+        lightTicks = 0;
         if (now - tickNanos >= settings.ticketInterval().toNanos()) {
             tickNanos = now;
             ticks.advance();
@@ -373,6 +390,14 @@ public final class VolumeNode {
         readiness.onTimer();
         supervisor.onTimer();
         spaceWatch.check(freePercent.getAsInt());
+    }
+
+    /** Does only what failure detection needs, and nothing for each volume. */
+    private void onLightTick() {
+        if (!isIsolated.getAsBoolean()) {
+            sendToOthers(new Ticket(ticks.current()), metadata.state());
+        }
+        supervisor.onLightTick();
     }
 
     private void sendToOthers(PeerMessage message, ControlState view) {

@@ -27,6 +27,11 @@ public final class ClusterRules {
             case ClusterCommand.DiscardNode c ->
                     keepingLayouts(step, NodeRules.remove(step, c.node(), true));
             case ClusterCommand.SetVoters c -> keepingLayouts(step, NodeRules.setVoters(step, c));
+            case ClusterCommand.SetFailover c ->
+                    step.applied(
+                            step.state()
+                                    .withAdministration(
+                                            step.state().administration().with(c.mode())));
             case ClusterCommand.CreatePool c -> PoolRules.create(step, c, PoolLayout.ANY);
             case ClusterCommand.CreatePoolWithLayout c ->
                     keepingLayouts(step, PoolRules.create(step, c.create(), c.layout()));

@@ -28,7 +28,10 @@ public final class GuardedGrpc implements RpcType {
             public GrpcServices newRaftServerRpc(RaftServer server) {
                 return super.newRaftServerRpc(
                         GuardedServer.around(
-                                server, appenders.lead(), StaleLog.of(parameters)::report));
+                                server,
+                                appenders.lead(),
+                                SilentPeers.of(parameters),
+                                StaleLog.of(parameters)::report));
             }
 
             @Override

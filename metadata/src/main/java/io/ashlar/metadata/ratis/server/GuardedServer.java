@@ -14,6 +14,7 @@ import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -22,30 +23,41 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A proxy for Ratis's server, for requests from other nodes: append replies pass {@link
- * AppendGuard}, and a read index waits for {@link LeadershipCheck}.
+ * AppendGuard}, pre-votes pass {@link SilentPeers}, and a read index waits for {@link
+ * LeadershipCheck}.
  */
 public final class GuardedServer implements InvocationHandler {
     private final RaftServer server;
     private final AppendGuard appends;
     private final LeadershipCheck lead;
     private final LongConsumer leaderCommits;
+    private final SilentPeers silent;
 
-    private GuardedServer(RaftServer server, LeadershipCheck lead, LongConsumer leaderCommits) {
+    private GuardedServer(
+            RaftServer server,
+            LeadershipCheck lead,
+            SilentPeers silent,
+            LongConsumer leaderCommits) {
         this.server = server;
         this.appends = new AppendGuard(server);
         this.lead = lead;
+        this.silent = silent;
         this.leaderCommits = leaderCommits;
     }
 
     /**
      * @param leaderCommits gets the commit indexes in each append, even if its entries do not fit
      */
-    static RaftServer around(RaftServer server, LeadershipCheck lead, LongConsumer leaderCommits) {
+    static RaftServer around(
+            RaftServer server,
+            LeadershipCheck lead,
+            SilentPeers silent,
+            LongConsumer leaderCommits) {
         return (RaftServer)
                 Proxy.newProxyInstance(
                         RaftServer.class.getClassLoader(),
                         new Class<?>[] {RaftServer.class},
-                        new GuardedServer(server, lead, leaderCommits));
+                        new GuardedServer(server, lead, silent, leaderCommits));
     }
 
     @Override
@@ -66,6 +78,11 @@ public final class GuardedServer implements InvocationHandler {
             request.getCommitInfosList()
                     .forEach(info -> leaderCommits.accept(info.getCommitIndex()));
             return appends.check(request, result);
+        }
+        if (asked instanceof RequestVoteRequestProto request
+                && result instanceof RequestVoteReplyProto reply) {
+            return silent.review(
+                    division(server, request.getServerRequest().getRaftGroupId()), request, reply);
         }
         return result;
     }

@@ -9,6 +9,7 @@ import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.secondary.LocalReads;
 import io.ashlar.replication.group.shared.GroupEnvironment;
+import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.GroupMessage.ReadLeaseGrant;
 import io.ashlar.replication.wire.GroupMessage.ReadLeaseRequest;
 import io.ashlar.replication.wire.GroupMessage.Recall;
@@ -43,11 +44,6 @@ public final class ReadLeases {
     private final GroupContext group;
     private final GroupEnvironment environment;
 
-    /**
-     * How long the primary treats a read lease as held, with a margin for clock rate differences.
-     */
-    private final long heldNanos;
-
     /** The expiry time of each member's lease. */
     private final Map<ProcessId, Long> expiries = new LinkedHashMap<>();
 
@@ -68,8 +64,13 @@ public final class ReadLeases {
         this.primary = primary;
         this.group = group;
         this.environment = environment;
-        long readLeaseNanos = FailoverTimers.STANDARD.readLeaseNanos();
-        this.heldNanos = readLeaseNanos + readLeaseNanos / 10;
+    }
+
+    /**
+     * How long the primary treats a read lease as held, with a margin for clock rate differences.
+     */
+    private static long heldNanos(FailoverTimers timers) {
+        return timers.readLeaseNanos() + timers.readLeaseNanos() / 10;
     }
 
     /**
@@ -82,6 +83,7 @@ public final class ReadLeases {
             return;
         }
         long now = environment.clock().nanos();
+        long heldNanos = heldNanos(FailoverTimers.STANDARD); // the longest that was granted
         for (Member member : config.members().values()) {
             if (!member.process().equals(environment.self())) {
                 expiries.put(member.process(), now + heldNanos);
@@ -148,6 +150,8 @@ public final class ReadLeases {
         boolean seesEnough =
                 (borrow.viewIndex() >= group.viewIndex() && primary.requests().viewIncludesFences())
                         || !environment.rules().has(Rule.LOAN_VIEW);
+        FailoverTimers timers = environment.timers();
+        long heldNanos = heldNanos(timers);
         boolean lasts =
                 environment.rules().has(Rule.LOAN_IN_LEASE)
                         ? primary.hasLease(heldNanos)
@@ -158,14 +162,22 @@ public final class ReadLeases {
                 && stays
                 && seesEnough
                 && lasts) {
-            expiries.put(from, environment.clock().nanos() + heldNanos);
-            primary.send(
-                    from.node(),
+            // The member keeps a longer lease if this grant does not arrive.
+            expiries.merge(
+                    from,
+                    environment.clock().nanos() + heldNanos,
+                    (former, next) -> next - former > 0 ? next : former);
+            var grant =
                     new ReadLeaseGrant(
                             group.id(),
                             primary.primaryEpoch(),
                             from.incarnation(),
-                            borrow.sentNanos()));
+                            borrow.sentNanos());
+            primary.send(
+                    from.node(),
+                    timers == FailoverTimers.FAST
+                            ? new GroupMessage.ShortReadLeaseGrant(grant)
+                            : grant);
         }
     }
 

@@ -134,13 +134,13 @@ public final class LocalReads {
      * @param term the term that granted it; a promise to another term invalidates it
      * @param fromNanos when it was requested, which is when its duration starts
      */
-    private record ReadLease(Follower.FollowedTerm term, long fromNanos) {}
+    private record ReadLease(Follower.FollowedTerm term, long fromNanos, long lengthNanos) {}
 
     private final GroupContext group;
     private final GroupEnvironment environment;
     private final Replica replica;
     private final Follower follower;
-    private final long readLeaseNanos;
+
     private final ArrayDeque<Attempt> attempts = new ArrayDeque<>();
     private boolean keepsLease;
     private long keptNanos;
@@ -163,7 +163,7 @@ public final class LocalReads {
         this.environment = environment;
         this.replica = replica;
         this.follower = follower;
-        this.readLeaseNanos = FailoverTimers.STANDARD.readLeaseNanos();
+
         this.recalledNanos = environment.clock().nanos() - 1;
     }
 
@@ -173,7 +173,7 @@ public final class LocalReads {
         return present != null
                 && present.term == follower.followed()
                 && replica.failure() == null
-                && environment.clock().nanos() - present.fromNanos < readLeaseNanos;
+                && environment.clock().nanos() - present.fromNanos < present.lengthNanos;
     }
 
     /** Serves a read. An empty result means that it must be forwarded to the primary. */
@@ -359,9 +359,11 @@ public final class LocalReads {
         boolean isFresh =
                 present != null
                         && present.term == term
-                        && now - present.fromNanos < readLeaseNanos / RENEWAL_PART;
+                        && now - present.fromNanos < present.lengthNanos / RENEWAL_PART;
         boolean isAsked =
-                term == requestedFrom && now - requestedNanos < readLeaseNanos / REQUESTS_PER_LEASE;
+                term == requestedFrom
+                        && now - requestedNanos
+                                < environment.timers().readLeaseNanos() / REQUESTS_PER_LEASE;
         if (term != null && !isFresh && !isAsked) {
             requestedFrom = term;
             requestedNanos = now;
@@ -371,7 +373,10 @@ public final class LocalReads {
         }
     }
 
-    public void onLend(ProcessId from, ReadLeaseGrant lend) {
+    /**
+     * @param granted the timers whose read lease the primary has granted
+     */
+    public void onLend(ProcessId from, ReadLeaseGrant lend, FailoverTimers granted) {
         Follower.FollowedTerm term = follower.followed();
         if (term != null
                 && term.primary.equals(from)
@@ -379,7 +384,11 @@ public final class LocalReads {
                 && lend.incarnation() == environment.self().incarnation()
                 && lend.sentNanos() - recalledNanos > 0) {
             boolean counts = environment.rules().has(Rule.LOAN_FROM_ASKED);
-            lease = new ReadLease(term, counts ? lend.sentNanos() : environment.clock().nanos());
+            lease =
+                    new ReadLease(
+                            term,
+                            counts ? lend.sentNanos() : environment.clock().nanos(),
+                            granted.readLeaseNanos());
         }
     }
 
