@@ -74,6 +74,6 @@ public final class LeaseRelease {
         if (staysIsolated && canAnnounce && rules.has(PgRules.Rule.RELEASE_ENDS_LEASES)) {
             leases.release();
         }
-        return staysIsolated && canAnnounce;
+        return staysIsolated && canAnnounce && rules.has(PgRules.Rule.DEAF_IS_SILENT);
     }
 }
