@@ -20,6 +20,7 @@ final class DamagedSecondaryTest {
     @Test
     void aReadRepairsTheSecondary() {
         SimulatedCluster cluster = IdleCluster.ofThreeNodes(SEED);
+        cluster.network().endSpikes(); // a late heartbeat would cost the secondary its read lease
         SimWorld world = cluster.world();
         ScriptedVolume volume = new ScriptedVolume(cluster, 1, 16 * Sizes.BLOCK_BYTES);
         PgConfig group = cluster.newest().placementGroups().get(volume.groupOf(0));
