@@ -8,6 +8,7 @@
     :process        an integer; a process has one call at a time
     :workload, :f, :value   see each checker
     :host, :protocol, :error, :hard-error?, :medium-error   optional
+    :impatient?     optional: the host has far shorter timeouts than recommended
     :attempts       optional: a slow call's failed attempts, each {:path :reason :millis}
 
   An invocation without a completion counts as :info. A fault is two operations of the process
@@ -52,6 +53,9 @@
 (defn error [call] (:error (:completion call)))
 (defn start-time [call] (:time (:invocation call)))
 (defn end-time [call] (:time (:completion call)))
+
+(defn impatient? [call]
+  (boolean (or (:impatient? (:invocation call)) (:impatient? (:completion call)))))
 
 (defn protocol [call]
   (or (:protocol (:invocation call)) (:protocol (:completion call))))

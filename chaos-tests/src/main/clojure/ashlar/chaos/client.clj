@@ -18,10 +18,23 @@
 
 (def sector-bytes 512)
 
-(def ^:private timeouts
-  "Shorter than a failover, so that hosts often abandon commands that can still take effect."
+(def ^:private ^MultipathOptions short-timeouts
+  "Shorter than a failover, so that impatient hosts often abandon commands that can still take effect."
   (MultipathOptions. (Duration/ofSeconds 2) (Duration/ofSeconds 1) (Duration/ofSeconds 3)
                      (Duration/ofMillis 500) (Duration/ofSeconds 5) (Duration/ofSeconds 30)))
+
+(def ^:private keep-alive-seconds
+  "As docs/hosts.md recommends: noop_out_timeout plus replacement_timeout, and --keep-alive-tmo."
+  {:iscsi 7 :nvme 5})
+
+(defn- timeouts
+  "Those of Linux with the recommended settings, unless the host is impatient."
+  [protocol impatient?]
+  (if impatient?
+    short-timeouts
+    (MultipathOptions. (Duration/ofSeconds 30) (Duration/ofSeconds 15) (Duration/ofSeconds 15)
+                       (Duration/ofSeconds 2) (Duration/ofSeconds 30) (Duration/ofSeconds 60)
+                       (Duration/ofSeconds (keep-alive-seconds protocol)))))
 
 (def ^:private scsi-miscompare 0x1d00)
 (def ^:private scsi-out-of-space 0x2707)
@@ -36,7 +49,7 @@
   (select-path [host index] "Has the next command start on a path, unless the host follows ALUA.")
   (disconnect [host] "Returns the target's protocol violations that the host has seen."))
 
-(defrecord IscsiHost [id protocol units]
+(defrecord IscsiHost [id protocol impatient? units]
   Host
   (read-sectors [_ volume sector length]
     (MultipathClient/.read (units (:name volume)) sector (quot length sector-bytes)))
@@ -47,7 +60,7 @@
     (run! MultipathClient/.kill (vals units))
     (mapcat #(.violations (MultipathClient/.log %)) (vals units))))
 
-(defrecord NvmeHost [id protocol ^NvmeMultipath multipath]
+(defrecord NvmeHost [id protocol impatient? ^NvmeMultipath multipath]
   Host
   (read-sectors [_ volume sector length] (.read multipath (:id volume) sector length))
   (write-sectors [_ volume sector data] (.write multipath (:id volume) sector data))
@@ -61,7 +74,7 @@
         ^IscsiSession session (or (@sessions index)
                                   ((swap! sessions assoc index (IscsiSession/login (options index))) index))
         attempt #(try
-                   (.execute session command (.command ^MultipathOptions timeouts))
+                   (.execute session command (.command short-timeouts))
                    (catch Exception e
                      (.close session)
                      (swap! sessions dissoc index)
@@ -74,7 +87,7 @@
       (throw (IOException. (str (or result "unit attentions")))))))
 
 ;; An iSCSI host without multipath software, for one thread. It logs in when it first uses a path.
-(defrecord SinglePathHost [id protocol luns options sessions path]
+(defrecord SinglePathHost [id protocol impatient? luns options sessions path]
   Host
   (read-sectors [this volume sector length]
     (.dataIn (execute-on-path this (ScsiCommand/read (luns (:name volume)) sector
@@ -90,52 +103,53 @@
 
 (defn iscsi-host
   "A host for many threads, with a session to each node. Each volume has an initiator of its own."
-  [{:keys [scratch paths target] :as env} id volumes]
+  [{:keys [scratch paths target] :as env} id volumes & {:keys [impatient?]}]
   (let [attach (fn [index volume]
                  (let [host (scratch/create-host! scratch :iscsi (str id "-" index) [volume])
                        sessions (for [address (paths/addresses paths :iscsi)]
                                   (.withInitiatorName (SessionOptions/of address target)
                                                       (:name host)))
                        lun (get-in host [:luns (:name volume)])]
-                   [(:name volume) (MultipathClient/open (vec sessions) lun timeouts)]))]
-    (register env (->IscsiHost id :iscsi (into {} (map-indexed attach) volumes)))))
+                   [(:name volume) (MultipathClient/open (vec sessions) lun (timeouts :iscsi impatient?))]))]
+    (register env (->IscsiHost id :iscsi impatient? (into {} (map-indexed attach) volumes)))))
 
 (defn nvme?
   "Whether the cluster serves NVMe/TCP."
   [{:keys [paths]}]
   (boolean (seq (paths/addresses paths :nvme))))
 
-(defn- nvme-multipath [{:keys [paths target]} host-name events?]
+(defn- nvme-multipath [{:keys [paths target]} host-name {:keys [events? impatient?]}]
   (NvmeMultipath. (paths/addresses paths :nvme) (str/replace-first target #"^iqn" "nqn") host-name
-                  timeouts (boolean events?)))
+                  (timeouts :nvme impatient?) (boolean events?)))
 
 (defn attach
-  "A host for one thread, under a name that the caller has created and mapped. `luns` are by volume
-  name. It connects lazily, and follows `select-path` over both protocols."
+  "An impatient host for one thread, under a name that the caller has created and mapped. `luns` are
+  by volume name. It connects lazily, and follows `select-path` over both protocols."
   [{:keys [paths target] :as env} protocol host-name luns]
   (register env (case protocol
-                  :nvme (->NvmeHost host-name :nvme (nvme-multipath env host-name false))
+                  :nvme (->NvmeHost host-name :nvme true (nvme-multipath env host-name {:impatient? true}))
                   :iscsi (->SinglePathHost
-                          host-name :iscsi luns
+                          host-name :iscsi true luns
                           (mapv #(-> (SessionOptions/of % target)
                                      (.withInitiatorName host-name)
-                                     (.withLoginTimeout (.login ^MultipathOptions timeouts)))
+                                     (.withLoginTimeout (.login short-timeouts)))
                                 (paths/addresses paths :iscsi))
                           (atom {}) (atom 0)))))
 
 (defn nvme-host
-  "A host for one thread. If it asks for `events?`, nodes ping it; otherwise they refuse a write
+  "A host for one thread. If it asks for :events?, nodes ping it; otherwise they refuse a write
   after a change of path. It is an iSCSI host if the cluster does not serve NVMe/TCP."
-  [{:keys [scratch] :as env} id volumes events?]
+  [{:keys [scratch] :as env} id volumes & {:keys [impatient?] :as style}]
   (if (nvme? env)
     (let [host (scratch/create-host! scratch :nvme id volumes)]
-      (register env (->NvmeHost id :nvme (nvme-multipath env (:name host) events?))))
-    (iscsi-host env id volumes)))
+      (register env (->NvmeHost id :nvme impatient? (nvme-multipath env (:name host) style))))
+    (iscsi-host env id volumes style)))
 
 (defn attributes
   "What the history says about a host's operations."
   [host]
-  {:host (:id host) :protocol (:protocol host)})
+  (cond-> {:host (:id host) :protocol (:protocol host)}
+    (:impatient? host) (assoc :impatient? true)))
 
 (defn- failure
   "Any error that a host would pass on to its application is a :hard-error?, except a full disk."

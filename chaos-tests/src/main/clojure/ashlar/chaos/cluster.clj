@@ -11,11 +11,13 @@
     :restart                  graceful shutdown; returns after the exit   start
     :partition    :cuts       for each [from to], drop what one node      let it pass
                   :raft-only? sends to the other's listening ports, or
-                              only to its Raft port;
+                  :data-only? only to its Raft port or its data port;
                               hosts reach all nodes
+    :small-mtu    :cuts       for each [from to], drop large frames       let them pass
     :clock-jump   :seconds    step the wall clock, also backwards         step it back
     :power-loss   :seed       lose what the disks have not flushed        boot
     :full-disk                fill the data file system                   free the space
+    :hung-disk                the node's disk answers no request          it answers them
     :bit-flip     :seed       damage stored blocks                        nothing
     :lose-disks   :seed       kill, and destroy one disk of each node     start, and replace the disks
     :replace-node             destroy the node and its disks              add a new node in its place

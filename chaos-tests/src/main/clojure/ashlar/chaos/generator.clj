@@ -19,10 +19,13 @@
    :partition-link    {:primitive :partition :seconds [3 10]}
    :partition-one-way {:primitive :partition :seconds [3 10]}
    :partition-raft    {:primitive :partition :seconds [3 10]}
+   :partition-data    {:primitive :partition :seconds [5 15]}
+   :small-mtu         {:primitive :small-mtu :seconds [5 15]}
    :late-path         {:seconds [4 10]}
    :power-loss        {:primitive :power-loss :scope :one :seconds [0 4]}
    :power-loss-all    {:primitive :power-loss :scope :all :seconds [0 2]}
    :full-disk         {:primitive :full-disk :scope :one :seconds [4 10]}
+   :hung-disk         {:primitive :hung-disk :scope :one :seconds [5 15]}
    :bit-flip          {:primitive :bit-flip :scope :first :seconds [1 3]}
    :clock-jump        {:primitive :clock-jump :scope :one :seconds [3 8]}
    :move              {:seconds [1 3]}
@@ -94,11 +97,16 @@
       (step (rounds (.nextLong random) kinds) (rounds (.nextLong random) kinds)))))
 
 (defn- cuts [^Random random kind node others]
-  (let [both-ways (fn [other] [[node other] [other node]])]
+  (let [both-ways (fn [other] [[node other] [other node]])
+        all (mapcat both-ways others)
+        inbound (for [other others] [other node])]
     (set (case kind
-           (:partition-node :partition-raft) (mapcat both-ways others)
+           :partition-node all
+           :partition-raft (pick random [all inbound])
+           :partition-data (pick random [all inbound (both-ways (pick random others))])
+           :small-mtu (pick random [all all (both-ways (pick random others))])
            :partition-link (both-ways (pick random others))
-           :partition-one-way (pick random [(for [other others] [other node])
+           :partition-one-way (pick random [inbound
                                             (for [other others] [node other])
                                             [(pick random (both-ways (pick random others)))]])))))
 
@@ -130,7 +138,7 @@
             others (remove #{node} nodes)]
         (cond
           (#{:snapshot :delete :split} kind) (assoc fault :nodes [])
-          (not= :partition primitive) (assoc fault :nodes [node])
+          (not (#{:partition :small-mtu} primitive)) (assoc fault :nodes [node])
           (seq others) (let [chosen (cuts random kind node others)]
                          (assoc fault
                                 :cuts chosen

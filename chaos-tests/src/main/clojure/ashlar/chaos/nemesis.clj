@@ -22,6 +22,7 @@
   (when-let [primitive-kind (:primitive (generator/faults kind))]
     (cond-> (assoc (select-keys fault [:id :nodes :cuts :seed]) :kind primitive-kind)
       (= :partition-raft kind) (assoc :raft-only? true)
+      (= :partition-data kind) (assoc :data-only? true)
       (= :clock-jump kind) (assoc :seconds (jump-seconds fault)))))
 
 (defn- detail [{:keys [kind cuts] :as fault}]

@@ -56,8 +56,10 @@
 (defn seconds [{:keys [from to]}]
   (/ (- to from) 1e9))
 
-(defn- block-waits [waits]
-  (sort-by seconds > (filter (comp calls/block :first) waits)))
+(defn- block-waits
+  "Short timeouts would hide a node that keeps a host's commands, so impatient hosts do not count."
+  [waits]
+  (sort-by seconds > (filter (comp (every-pred calls/block (complement calls/impatient?)) :first) waits)))
 
 (defn- with-majority [waits faults]
   (let [suspensions (remove :majority? faults)]

@@ -69,8 +69,8 @@
                                                          (fault :kill 1 5 true :alone? true) (w 0.5 3.5 1)
                                                          (fault :kill 10 20 true) (fault :pause 11 15 false)
                                                          (w 10.5 14.5 2 :type :info) (w 15.5 18.5 3)
-                                                         (fault :move 30 31 true))))]
-    (is (= [{:workload :register :protocol nil :f :write :ok 2 :fail 0 :info 1}] (:operations results)))
+                                                         (fault :move 30 31 true) (w 30 34 4 :impatient? true))))]
+    (is (= [{:workload :register :protocol nil :f :write :ok 3 :fail 0 :info 1}] (:operations results)))
     (is (= {:kill {:count 2 :alone 3.0 :with-majority 3.0 :any 8.0}
             :pause {:count 1 :alone nil :with-majority nil :any 8.0}
             :move {:count 1 :alone nil :with-majority 0.0 :any 0.0}}

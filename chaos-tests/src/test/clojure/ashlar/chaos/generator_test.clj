@@ -31,6 +31,13 @@
       :replace-node (is (and heal-first? (zero? position) (not= [1] (:nodes fault))))
       nil)))
 
+(deftest faults-of-lanes-affect-one-node-or-one-link
+  (doseq [{:keys [faults]} (placed 5 300)
+          {:keys [kind cuts] :as fault} faults
+          :when (#{:partition-raft :partition-data :small-mtu} kind)]
+    (is (seq cuts))
+    (is (generator/must-progress? nodes [fault] #{}))))
+
 (deftest a-node-has-one-fault-at-a-time
   (doseq [{:keys [faults]} (placed 3 2000)
           :let [taken (mapcat :nodes (filter (comp :scope generator/faults :kind) faults))]]

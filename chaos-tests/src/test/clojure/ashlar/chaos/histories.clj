@@ -12,7 +12,7 @@
   :type, :result and :error. A fault has a :kind instead of :f."
   [& specs]
   (->> (for [[process {:keys [from to kind] :as spec}] (map-indexed vector (flatten specs))
-             :let [op (assoc (select-keys spec [:workload :f :value :host :protocol]) :process process)
+             :let [op (assoc (select-keys spec [:workload :f :value :host :protocol :impatient?]) :process process)
                    fault {:process :nemesis :type :info :value (assoc (dissoc spec :from :to) :id process)}]
              [seconds event] [[from (if kind (assoc fault :f :start) (assoc op :type :invoke))]
                               [to (if kind

@@ -20,6 +20,7 @@
 
 (def ^:private disk-bytes (* 2 1024 1024 1024))
 (def ^:private port-offset 12000)
+(def ^:private data-port (+ 7460 port-offset))
 (def ^:private raft-port (+ 7462 port-offset))
 (def ^:private devices "2")
 
@@ -44,10 +45,13 @@
                 (not (installed? "qemu-storage-daemon")) "needs the package qemu-system-common"
                 (not (installed? "qemu-img")) "needs the package qemu-utils"
                 (not (every? #(.exists (io/file "/dev" %)) ["fuse" "loop-control"]))
-                "needs FUSE and loop devices")]
-    (into {} (filter val) {:partition (cond
-                                        (= :ucx transport) "shared memory cannot be partitioned"
-                                        (not isolated?) "needs root and the package iproute2")
+                "needs FUSE and loop devices")
+        links (cond
+                (= :ucx transport) "shared memory cannot be partitioned"
+                (not isolated?) "needs root and the package iproute2")]
+    (into {} (filter val) {:partition links
+                           :small-mtu links
+                           :hung-disk disks
                            :power-loss disks
                            :full-disk disks
                            :replace-node (when sites? "a new node would be in the next site")
@@ -229,9 +233,14 @@
       :slow-node (swap! stutters assoc id (Stutter. #(.pauseNode (dev local) node)
                                                     #(.resumeNode (dev local) node)))
       :partition (doseq [link (:cuts fault)
-                         :let [cut (conj link (if (:raft-only? fault) raft-port network/listening-ports))]]
+                         :let [cut (conj link (cond (:raft-only? fault) raft-port
+                                                    (:data-only? fault) data-port
+                                                    :else network/listening-ports))]]
                    (network/cut! id cut)
                    (swap! partitions update id conj cut))
+      :small-mtu (doseq [link (:cuts fault)]
+                   (network/lower-mtu! id link))
+      :hung-disk (.setHung rack (int node) true)
       :clock-jump (set-clock! local node (:seconds fault))
       :power-loss (do (kill! local nodes)
                       (concurrent/in-parallel
@@ -243,13 +252,15 @@
                       (run! #(disk/destroy! (node-directory local %) seed) nodes))
       :replace-node (destroy! local node))))
 
-(defn- undo [{:keys [partitions stutters] :as local} {:keys [id kind nodes]}]
+(defn- undo [{:keys [^Rack rack partitions stutters] :as local} {:keys [id kind nodes cuts]}]
   (let [node (first nodes)]
     (case kind
       (:kill :restart :power-loss) (concurrent/in-parallel #(start! local %) nodes)
       :pause (.resumeNode (dev local) node)
       :slow-node (some-> (get (first (swap-vals! stutters dissoc id)) id) Stutter/.close)
       :partition (run! #(network/heal! id %) (get (first (swap-vals! partitions dissoc id)) id))
+      :small-mtu (run! #(network/restore-mtu! id %) cuts)
+      :hung-disk (.setHung rack (int node) false)
       :clock-jump (set-clock! local node 0)
       :full-disk (disk/free! (node-directory local node))
       :bit-flip nil
@@ -293,7 +304,7 @@
   (let [work (.getAbsoluteFile (io/file directory "work"))
         _ (.mkdirs work)
         ;; No discards: replaying that of a full disk's filler would write it as zeros.
-        rack (when (some #{:power-loss :full-disk} primitives)
+        rack (when (some #{:power-loss :full-disk :hung-disk} primitives)
                (Rack. (.toPath (io/file work "cluster")) disk-bytes "nodiscard"))
         bridged? (and isolated? (not= :ucx transport))
         loopback (format "127.66.%d." (mod (.pid (ProcessHandle/current)) 256))

@@ -3,7 +3,7 @@
   private network and mount namespaces that bin/chaos makes, with which it disappears."
   (:require [clojure.java.io :as io]
             [clojure.string :as str])
-  (:import (io.ashlar.systemtests.cluster Program)
+  (:import (io.ashlar.systemtests.cluster Program Program$Result)
            (java.time Duration)))
 
 (def subnet "198.51.100.")
@@ -88,3 +88,28 @@
 
 (defn heal! [id cut]
   (rule! "del" id cut))
+
+(defn- detour-name [id [from to]]
+  (str "m" id "-" from "-" to))
+
+(defn lower-mtu!
+  "Routes what one node sends to another over a link whose far end has a smaller MTU, and so drops
+  full-size frames without an error. `link` is [from to]."
+  [id [from to :as link]]
+  (let [device (detour-name id link)
+        near! (partial ip! "-n" (namespace-name from))
+        ;; Without ARP, frames go to the sender's own address. Offloaded segments would pass any MTU.
+        settings "address 02:00:00:00:00:fd gso_max_segs 1"]
+    (near! "link add name" device settings "type veth peer name" device settings
+           "mtu 1000 netns" (namespace-name to))
+    (ip! "-n" (namespace-name to) "link set dev" device "arp off up")
+    (near! "link set dev" device "arp off up")
+    (near! "route add" (address to) "dev" device "src" (address from) "metric" id)))
+
+(defn restore-mtu!
+  "Does nothing if the link's MTU is not lowered."
+  [id [from :as link]]
+  (let [device (detour-name id link)
+        near! (partial ip! "-n" (namespace-name from))]
+    (when (str/includes? (.output ^Program$Result (near! "-brief link show")) (str device "@"))
+      (near! "link del" device))))

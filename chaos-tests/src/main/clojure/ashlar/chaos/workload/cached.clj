@@ -26,7 +26,7 @@
   (let [volume (scratch/create-volume! scratch "cached"
                                        {:size "1MiB" :chunkBytes chunk-bytes :durability "replicated"})
         iscsi (client/iscsi-host env "cached" [volume])
-        nvme (client/nvme-host env "cached-nvme" [volume] true)
+        nvme (client/nvme-host env "cached-nvme" [volume] :events? true)
         owned [(registers volume 0) (registers volume 8)]
         all (into [] cat owned)
         flush! (fn [process _] (process {:f :flush :value nil} #(client/flush! iscsi volume)))]

@@ -62,13 +62,16 @@
         all (vec (mapcat registers labels volumes))
         shared {:all all :hot (vec (take-nth 21 all)) :claimed (atom #{}) :counter (atom 0)}
         iscsi (client/iscsi-host env "register" volumes)
-        writers (into [iscsi iscsi iscsi]
+        impatient (client/iscsi-host env "register-impatient" volumes :impatient? true)
+        writers (into [iscsi impatient impatient (client/nvme-host env "register-nvme" volumes :events? true)]
                       (for [n (range 4)]
-                        (client/nvme-host env (str "register-nvme" n) volumes (even? n))))]
+                        (client/nvme-host env (str "register-nvme" n) volumes
+                                          :events? (even? n) :impatient? true)))]
     {:volumes volumes
      :workers (into (mapv (fn [host] {:host host :millis 50 :step (writer shared host)}) writers)
                     (for [path (range (min 5 (count paths)))
                           [label volume] (map vector labels volumes)
-                          :let [host (client/nvme-host env (str "reader" path label) [volume] false)]]
+                          :let [host (client/nvme-host env (str "reader" path label) [volume]
+                                                       :impatient? true)]]
                       {:host host :millis 100 :step (reader shared host path volume)}))
      :final {:host iscsi :reads (for [register all] #(blocks/read! % iscsi register))}}))

@@ -85,7 +85,7 @@
                              [label volume] (map vector labels volumes)
                              :let [sector (* chunk (quot chunk-bytes client/sector-bytes))]]
                          {:key [label sector] :volume volume :sector sector :length 4096}))
-        host (client/nvme-host env "snapshot" volumes true)
+        host (client/nvme-host env "snapshot" volumes :events? true)
         state {:cluster cluster :volumes volumes :registers registers
                :counter (atom 0) :kept (atom (sorted-set)) :unwanted (atom #{})}]
     {:volumes volumes

@@ -54,7 +54,7 @@
 
 (defn open [{:keys [scratch] :as env}]
   (let [volume (scratch/create-volume! scratch "transfer" {:size "1MiB" :chunkBytes chunk-bytes})
-        hosts (mapv #(client/iscsi-host env (str "transfer" %) [volume]) (range 3))
+        hosts (mapv #(client/iscsi-host env (str "transfer" %) [volume] :impatient? (pos? %)) (range 3))
         counter (atom 0)]
     {:volumes [volume]
      :workers (for [host hosts] {:host host :millis 150 :step (step host volume counter)})

@@ -12,6 +12,8 @@
   {:power-loss "it needs control of the disks' write caches"
    :slow-node "it would keep a replica of every volume out of sync for minutes"
    :full-disk "it would fail writes to other volumes"
+   :hung-disk "it needs control of the disks"
+   :small-mtu "it needs control of the network between the nodes"
    :bit-flip "it would damage the data of other volumes"
    :clock-jump "it would expire the trash and scheduled snapshots of other volumes"
    :split "it needs pools of its own, which would change the placement of other replicas"
@@ -42,8 +44,8 @@
 
 (defn- partition-scripts
   "The priority tells apart the rules of faults that share a cut."
-  [addresses {:keys [id raft-only?]} node cuts]
-  (let [services (if raft-only? [:raft] [:data :liveness :raft :api])
+  [addresses {:keys [id raft-only? data-only?]} node cuts]
+  (let [services (cond raft-only? [:raft] data-only? [:data] :else [:data :liveness :raft :api])
         all (mapcat (fn [[_ to]] (rules services (addresses node) (addresses to))) (sort cuts))
         priority (inc (mod id 1000))
         commands (fn [verb] (for [[family selector] all]

@@ -11,6 +11,8 @@ import java.time.Duration;
  * @param checkInterval between two looks of the path checker
  * @param busyMax how long BUSY and TASK SET FULL are borne before the path is failed
  * @param giveUp how long a command is kept when no path serves it; then the caller gets an error
+ * @param keepAlive how long a path may leave a ping unanswered before it is dropped; zero for no
+ *     pings
  */
 public record MultipathOptions(
         Duration command,
@@ -18,7 +20,11 @@ public record MultipathOptions(
         Duration login,
         Duration checkInterval,
         Duration busyMax,
-        Duration giveUp) {
+        Duration giveUp,
+        Duration keepAlive) {
+    /** The time between pings, as docs/hosts.md recommends. */
+    public static final Duration PING_INTERVAL = Duration.ofSeconds(2);
+
     public static final MultipathOptions DEFAULT =
             new MultipathOptions(
                     Duration.ofSeconds(5),
@@ -28,11 +34,24 @@ public record MultipathOptions(
                     Duration.ofSeconds(20),
                     Duration.ofSeconds(120));
 
+    /** A host that sends no pings. */
+    public MultipathOptions(
+            Duration command,
+            Duration abort,
+            Duration login,
+            Duration checkInterval,
+            Duration busyMax,
+            Duration giveUp) {
+        this(command, abort, login, checkInterval, busyMax, giveUp, Duration.ZERO);
+    }
+
     public MultipathOptions withGiveUp(Duration duration) {
-        return new MultipathOptions(command, abort, login, checkInterval, busyMax, duration);
+        return new MultipathOptions(
+                command, abort, login, checkInterval, busyMax, duration, keepAlive);
     }
 
     public MultipathOptions withCommand(Duration duration) {
-        return new MultipathOptions(duration, abort, login, checkInterval, busyMax, giveUp);
+        return new MultipathOptions(
+                duration, abort, login, checkInterval, busyMax, giveUp, keepAlive);
     }
 }

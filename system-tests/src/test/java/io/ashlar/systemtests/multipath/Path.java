@@ -178,6 +178,9 @@ final class Path {
             log.add(HostLog.Event.LOGIN_FAILED);
             return null;
         }
+        if (timeouts.keepAlive().isPositive()) {
+            Thread.ofVirtual().name(this + " pings").start(() -> pingWhileOpen(fresh));
+        }
         try {
             group = TargetPortGroups.groupOf(fresh, lun, timeouts.command());
         } catch (IOException | TimeoutException e) {
@@ -189,6 +192,18 @@ final class Path {
         log.note(HostLog.Event.LOGIN, this + ", port group " + group);
         session = fresh;
         return fresh;
+    }
+
+    private void pingWhileOpen(IscsiSession pinged) {
+        try {
+            while (pinged.isOpen()) {
+                pinged.ping(timeouts.keepAlive());
+                Thread.sleep(MultipathOptions.PING_INTERVAL);
+            }
+        } catch (IOException | TimeoutException | InterruptedException e) {
+            log.inspect(e);
+            drop(pinged, "ping: " + e);
+        }
     }
 
     private void pause() throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.ashlar.systemtests.nvme;
 
+import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -10,7 +11,7 @@ import java.util.List;
 
 /**
  * One path of a host to a node: an admin queue and one I/O queue, for namespaces with blocks of 512
- * bytes. It sends no keep-alives, and asks for no asynchronous events unless told to.
+ * bytes. It sends keep-alives and asks for asynchronous events only if told to.
  */
 public final class NvmeController implements AutoCloseable {
     /** The status after which a multipath host retries a command. */
@@ -21,6 +22,7 @@ public final class NvmeController implements AutoCloseable {
     private static final int IDENTIFY = 0x06;
     private static final int SET_FEATURES = 0x09;
     private static final int EVENT_REQUEST = 0x0C;
+    private static final int KEEP_ALIVE = 0x18;
     private static final int EVENT_CONFIGURATION = 0x0B;
     private static final int ANA_CHANGE_NOTICES = 1 << 11;
     private static final int FABRICS = 0x7F;
@@ -30,6 +32,7 @@ public final class NvmeController implements AutoCloseable {
 
     private final NvmeQueue admin;
     private final NvmeQueue io;
+    private final Duration keepAlive;
     private int triesMax = 20;
 
     public NvmeController(InetSocketAddress port, String subsystem, String host)
@@ -42,14 +45,31 @@ public final class NvmeController implements AutoCloseable {
      */
     public NvmeController(InetSocketAddress port, String subsystem, String host, Duration timeout)
             throws IOException {
-        admin = new NvmeQueue(port, timeout);
+        this(port, subsystem, host, timeout, Duration.ZERO);
+    }
+
+    /**
+     * @param keepAlive if positive, the timeout of the admin queue and of connecting; {@link
+     *     #startAdminTraffic} must follow
+     */
+    NvmeController(
+            InetSocketAddress port,
+            String subsystem,
+            String host,
+            Duration timeout,
+            Duration keepAlive)
+            throws IOException {
+        this.keepAlive = keepAlive;
+        Duration adminTimeout = keepAlive.isPositive() ? keepAlive : timeout;
+        admin = new NvmeQueue(port, adminTimeout);
         NvmeQueue opened = null;
         try {
             int id = (int) connect(admin, 0, ANY_CONTROLLER, subsystem, host) & 0xFFFF;
             ByteBuffer enable = NvmeQueue.entry(FABRICS, 0x00).putInt(44, 0x14).putInt(48, ENABLE);
             succeeded(admin.execute(enable, NONE, 0));
-            opened = new NvmeQueue(port, timeout);
+            opened = new NvmeQueue(port, adminTimeout);
             connect(opened, 1, id, subsystem, host);
+            opened.setTimeout(timeout);
         } catch (IOException e) {
             admin.close();
             if (opened != null) {
@@ -60,30 +80,65 @@ public final class NvmeController implements AutoCloseable {
         io = opened;
     }
 
-    /** Keeps an event request outstanding, as Linux does, so that the node can ping this host. */
-    void requestEvents() throws IOException {
-        ByteBuffer configure = NvmeQueue.entry(SET_FEATURES, 0);
-        configure.putInt(40, EVENT_CONFIGURATION).putInt(44, ANA_CHANGE_NOTICES);
-        succeeded(admin.execute(configure, NONE, 0));
-        admin.disableTimeout();
-        Thread.ofVirtual().start(this::replaceEventRequests);
+    /**
+     * Starts the keep-alives, if any.
+     *
+     * @param requestsEvents whether to keep an event request outstanding, as Linux does, so that
+     *     the node can ping this host
+     */
+    void startAdminTraffic(boolean requestsEvents) throws IOException {
+        if (requestsEvents) {
+            ByteBuffer configure = NvmeQueue.entry(SET_FEATURES, 0);
+            configure.putInt(40, EVENT_CONFIGURATION).putInt(44, ANA_CHANGE_NOTICES);
+            succeeded(admin.execute(configure, NONE, 0));
+            submitAdmin(EVENT_REQUEST);
+        }
+        if (keepAlive.isPositive()) {
+            Thread.ofVirtual().start(this::sendKeepAlives);
+        }
+        if (requestsEvents || keepAlive.isPositive()) {
+            admin.setTimeout(
+                    keepAlive.isPositive()
+                            ? keepAlive.plus(MultipathOptions.PING_INTERVAL)
+                            : Duration.ZERO);
+            Thread.ofVirtual().start(this::readAdminCompletions);
+        }
     }
 
-    private void replaceEventRequests() {
+    private void submitAdmin(int opcode) throws IOException {
+        admin.send(admin.capsule(NvmeQueue.entry(opcode, 0), NONE, 0));
+    }
+
+    private void sendKeepAlives() {
         try {
             while (true) {
-                succeeded(admin.execute(NvmeQueue.entry(EVENT_REQUEST, 0), NONE, 0));
+                submitAdmin(KEEP_ALIVE);
+                Thread.sleep(MultipathOptions.PING_INTERVAL);
+            }
+        } catch (IOException | InterruptedException e) {
+            // The controller has ended, which its next I/O command reports.
+        }
+    }
+
+    private void readAdminCompletions() {
+        // Without keep-alives, only the I/O queue's own timeout or error ends a command.
+        try (NvmeQueue ending = keepAlive.isPositive() ? io : null) {
+            while (true) {
+                if (succeeded(admin.completion()).result() != 0) { // only events have a result
+                    submitAdmin(EVENT_REQUEST);
+                }
             }
         } catch (IOException e) {
             // The controller has ended, which its next I/O command reports.
         }
     }
 
-    private static long connect(
+    private long connect(
             NvmeQueue queue, int queueId, int controller, String subsystem, String host)
             throws IOException {
         ByteBuffer entry = NvmeQueue.entry(FABRICS, 0x01);
         entry.putShort(42, (short) queueId).putShort(44, (short) 31);
+        entry.putInt(48, queueId == 0 ? (int) keepAlive.toMillis() : 0);
         ByteBuffer data = NvmeQueue.buffer(1024).putLong(0, 1).putShort(16, (short) controller);
         data.put(256, subsystem.getBytes(StandardCharsets.UTF_8));
         data.put(512, host.getBytes(StandardCharsets.UTF_8));

@@ -99,10 +99,13 @@ public final class NvmeMultipath implements AutoCloseable {
     private NvmeController controller() throws IOException {
         if (controllers[path] == null) {
             controllers[path] =
-                    new NvmeController(ports.get(path), subsystem, host, timeouts.command());
-            if (requestsEvents) {
-                controllers[path].requestEvents();
-            }
+                    new NvmeController(
+                            ports.get(path),
+                            subsystem,
+                            host,
+                            timeouts.command(),
+                            timeouts.keepAlive());
+            controllers[path].startAdminTraffic(requestsEvents);
         }
         return controllers[path];
     }

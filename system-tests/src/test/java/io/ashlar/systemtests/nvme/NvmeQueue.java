@@ -49,8 +49,9 @@ final class NvmeQueue implements AutoCloseable {
         }
     }
 
-    void disableTimeout() throws IOException {
-        socket.setSoTimeout(0);
+    /** Sets the timeout for each answer; zero for none. */
+    void setTimeout(Duration timeout) throws IOException {
+        socket.setSoTimeout((int) timeout.toMillis());
     }
 
     static ByteBuffer buffer(int bytes) {
@@ -63,7 +64,7 @@ final class NvmeQueue implements AutoCloseable {
     }
 
     /** The bytes of a command with its data in the capsule. */
-    byte[] capsule(ByteBuffer entry, byte[] out, int inBytes) {
+    synchronized byte[] capsule(ByteBuffer entry, byte[] out, int inBytes) {
         entry.put(1, (byte) 0x40).putShort(2, (short) ++commandId);
         entry.putInt(32, Math.max(out.length, inBytes));
         entry.put(39, (byte) (out.length > 0 ? 0x01 : 0x5A));
@@ -73,7 +74,7 @@ final class NvmeQueue implements AutoCloseable {
         return pdu.put(entry.array()).put(out).array();
     }
 
-    void send(byte[] bytes) throws IOException {
+    synchronized void send(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
     }
 

@@ -117,6 +117,13 @@ final class CuttableDisk implements AutoCloseable {
         return WriteLog.replay(log, kept, random);
     }
 
+    /** While the disk hangs, it answers no request and reports no error. */
+    void setHung(boolean isHung) throws IOException, InterruptedException {
+        if (isPowered()) {
+            run("kill", isHung ? "-STOP" : "-CONT", Long.toString(daemon.pid()));
+        }
+    }
+
     boolean isPowered() {
         return daemon != null && daemon.isAlive();
     }

@@ -125,6 +125,11 @@ public final class Rack implements AutoCloseable {
         disks.get(node).cut(random);
     }
 
+    /** Makes the disk of a server hang, or work again. */
+    public void setHung(int node, boolean isHung) throws IOException, InterruptedException {
+        disks.get(node).setHung(isHung);
+    }
+
     /** Destroys the disk of a server, whose node has been killed. */
     public void remove(int node) throws IOException, InterruptedException {
         CuttableDisk disk = disks.remove(node);
