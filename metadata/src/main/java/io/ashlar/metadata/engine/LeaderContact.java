@@ -1,5 +1,8 @@
 package io.ashlar.metadata.engine;
 
+import io.ashlar.common.NodeId;
+import java.util.Optional;
+
 /**
  * A node's contact with the Raft leader, or the leader's with a majority of the voters.
  *
@@ -7,8 +10,14 @@ package io.ashlar.metadata.engine;
  *     leader
  * @param canConnect false if the last attempt to open a connection to the leader, or as leader to a
  *     majority, has failed
+ * @param followed a follower's leader
  */
-public record LeaderContact(boolean isLeader, long silenceNanos, boolean canConnect) {
+public record LeaderContact(
+        boolean isLeader, long silenceNanos, boolean canConnect, Optional<NodeId> followed) {
+    public LeaderContact(boolean isLeader, long silenceNanos, boolean canConnect) {
+        this(isLeader, silenceNanos, canConnect, Optional.empty());
+    }
+
     /** A follower without any problem, or an engine that cannot tell. */
     public static final LeaderContact FOLLOWING = new LeaderContact(false, 0, true);
 

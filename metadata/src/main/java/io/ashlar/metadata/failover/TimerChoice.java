@@ -27,12 +27,11 @@ public final class TimerChoice {
     /** With {@code auto}, a longer delay restarts the wait for the fast timers. */
     private static final long SHORT_DELAY_NANOS = 50 * MILLI;
 
-    /** With {@code auto}, a longer delay ends the fast timers: a third of what they tolerate. */
+    /** With {@code auto}, a longer delay ends the fast timers. */
     private static final long LONG_DELAY_NANOS = 100 * MILLI;
 
-    /** The longest delay that the fast timers do not take for a failure. */
-    private static final long TOLERATED_DELAY_NANOS =
-            FailoverTimers.FAST.leaseNanos() - FailoverTimers.FAST.heartbeatNanos();
+    /** Failure detection is suspended from a round trip of 200 ms on, with the fast timers. */
+    private static final long TOLERATED_DELAY_NANOS = 150 * MILLI;
 
     /** With {@code fast}, how long the standard timers apply after a longer delay than that. */
     private static final long FALLBACK_NANOS = 3_000 * MILLI;

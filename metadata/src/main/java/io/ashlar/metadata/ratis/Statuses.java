@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -123,7 +124,8 @@ final class Statuses {
         return new LeaderContact(
                 false,
                 TimeUnit.MILLISECONDS.toNanos(silenceMillis),
-                !isDown.test(Peers.node(leader)));
+                !isDown.test(Peers.node(leader)),
+                Optional.of(Peers.node(leader)));
     }
 
     private static LeaderContact contactOfLeader(

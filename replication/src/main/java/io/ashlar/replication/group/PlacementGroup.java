@@ -510,8 +510,8 @@ public final class PlacementGroup {
         }
         // A request that cannot commit would keep a running primary without a lease when it
         // recovers.
-        if (!environment.raft().hasContact()
-                && environment.leases().isIsolated(primaryMember.process())) {
+        if (environment.leases().isIsolated(primaryMember.process())
+                && !environment.raft().hasLeaderBesides(primaryMember.node())) {
             return;
         }
         // The isolation check comes late because it is expensive: it reads Raft's files.

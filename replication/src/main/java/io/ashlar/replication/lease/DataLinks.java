@@ -261,12 +261,20 @@ public final class DataLinks {
         boolean canOthersServe =
                 peers.entrySet().stream()
                         .anyMatch(each ->
-                                continuing.contains(each.getKey()) && !each.getValue().isIsolated);
+                                continuing.contains(each.getKey())
+                                        && !each.getValue().isIsolated
+                                        && isMember(each.getKey()));
         return new Verdict(
                 canOthersServe && !peersSilentFor(BROKEN_NANOS).isEmpty(),
                 Set.of(),
                 Set.of(),
                 broken);
+    }
+
+    /** Servers that were just added may be a majority, but have no data to serve. */
+    private boolean isMember(NodeId node) {
+        return metadata.state().placementGroups().values().stream()
+                .anyMatch(group -> group.members().containsKey(node));
     }
 
     private List<Link> silentFor(long nanos) {

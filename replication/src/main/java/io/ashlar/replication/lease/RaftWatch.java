@@ -7,6 +7,7 @@ import io.ashlar.metadata.engine.LeaderContact;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,7 @@ public final class RaftWatch {
     /** When this node last had evidence that the fault is its own. */
     private long evidenceNanos;
 
-    private volatile boolean hasContact = true;
+    private boolean hasContact = true;
     private volatile boolean lacksRaft;
     private volatile boolean isUnreachableLeader;
 
@@ -53,9 +54,9 @@ public final class RaftWatch {
         this.evidenceNanos = polledNanos - ANSWER_VALID_NANOS;
     }
 
-    /** Whether this node has heard a leader recently, or as leader a majority. */
-    public boolean hasContact() {
-        return hasContact;
+    /** Whether this node is in contact with a leader other than that node, or is the leader. */
+    public synchronized boolean hasLeaderBesides(NodeId node) {
+        return hasContact && !contact.followed().equals(Optional.of(node));
     }
 
     public boolean lacksRaft() {

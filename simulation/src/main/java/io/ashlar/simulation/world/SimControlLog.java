@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -368,7 +369,8 @@ public final class SimControlLog {
             return new LeaderContact(
                     node.equals(present),
                     0,
-                    blocked == null || world.nowNanos() - blocked < PROBE_NANOS);
+                    blocked == null || world.nowNanos() - blocked < PROBE_NANOS,
+                    Optional.of(present));
         }
         FormerLeader last = former;
         boolean hasRole =

@@ -24,6 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The choice of the failover timers, and what a kill costs (docs/protocol.md, "Failover timers").
@@ -69,13 +70,14 @@ final class FailoverTimersTest {
         assertNoFailover(cluster, before);
     }
 
-    @Test
-    void aLinkThatIsTooSlowForTheFastTimersOverridesTheSetting() {
+    @ParameterizedTest
+    @ValueSource(longs = {220, 450})
+    void aLinkThatIsTooSlowForTheFastTimersOverridesTheSetting(long millis) {
         // Protects a cluster from a setting under which it could neither serve nor change it back.
         SimulatedCluster cluster = idle();
         cluster.world().runFor(3 * SECOND);
         NodeId far = cluster.nodes().getFirst();
-        cluster.nodes().forEach(other -> cluster.network().slowDown(far, other, 450 * MILLI));
+        cluster.nodes().forEach(other -> cluster.network().slowDown(far, other, millis * MILLI));
         cluster.world().runFor(2 * SECOND);
         cluster.submit(new ClusterCommand.SetFailover(FailoverMode.FAST));
         ControlState before = cluster.log().newest();

@@ -2,6 +2,8 @@ package io.ashlar.simulation.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.PgRules;
 import io.ashlar.simulation.Cores;
 import io.ashlar.simulation.check.Violation;
@@ -101,6 +103,24 @@ class ProgressTest {
                         .forEach(to -> run.cluster.log().block(from, to)));
         run.cluster.world().runFor(12 * SimWorld.SECOND);
         assertServed(run);
+    }
+
+    @Test
+    void aPrimaryWithoutRaftStaysIfItsGroupNeedsIt() {
+        var run = new ProgressRun(1, Shape.FIVE_NODES, PgRules.ALL, FenceRules.ALL);
+        run.startHosts();
+        run.cluster.kill(run.peer);
+        run.cluster.world().runFor(5 * SimWorld.SECOND);
+        PgConfig degraded =
+                run.cluster.newest().placementGroups().values().stream()
+                        .filter(group -> group.members().size() == 2)
+                        .findFirst()
+                        .orElseThrow();
+        List<NodeId> others = run.allBut(List.of(degraded.primary(), run.peer));
+        run.cluster.log().handOver(others.getFirst());
+        others.forEach(other -> run.cluster.log().block(other, degraded.primary()));
+        run.cluster.world().runFor(4 * SimWorld.SECOND);
+        assertThat(run.cluster.newest().placementGroups().get(degraded.id()).members()).hasSize(2);
     }
 
     @Test

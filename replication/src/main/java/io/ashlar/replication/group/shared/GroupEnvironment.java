@@ -96,7 +96,19 @@ public record GroupEnvironment(
     }
 
     private boolean lacksRaft() {
-        return raft.lacksRaft() && rules.has(Rule.RAFTLESS_IS_ISOLATED);
+        return raft.lacksRaft() && rules.has(Rule.RAFTLESS_IS_ISOLATED) && !isNeededAsPrimary();
+    }
+
+    /** A takeover drops the primary, and without Raft it could not join again. */
+    private boolean isNeededAsPrimary() {
+        ControlState view = metadata.state();
+        return view.placementGroups().values().stream()
+                .anyMatch(group -> {
+                    Pool pool = view.pools().get(group.id().pool());
+                    return pool != null
+                            && group.primary().equals(self.node())
+                            && group.members().size() <= pool.inSyncMin();
+                });
     }
 
     private boolean isCutOff(long silenceNanos) {
