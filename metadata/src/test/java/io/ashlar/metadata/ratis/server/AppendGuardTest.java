@@ -124,7 +124,8 @@ class AppendGuardTest {
                                             CompletableFuture.completedFuture(
                                                     confirmation(confirmed));
                                 });
-        return GuardedServer.around(server, new LeadershipCheck(Set.of()), _ -> {})
+        return GuardedServer.around(
+                        server, new LeadershipCheck(Set.of()), new SilentPeers(), _ -> {})
                 .appendEntriesAsync(request.build())
                 .get();
     }
