@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ public final class BackupWriter {
      * @param millis the time of the snapshots
      * @param previous the newest committed manifest
      * @param checkpoint from an earlier attempt of this run
+     * @param retention asked at the end, since it may be raised while the backup runs
      * @param damagedRuns see {@link Inventory#damagedRuns}
      * @param pinnedRuns backups that this cluster is restoring
      */
@@ -49,7 +51,7 @@ public final class BackupWriter {
             List<SnapshotSource> volumes,
             @Nullable Manifest previous,
             @Nullable ObjectId checkpoint,
-            Retention retention,
+            Supplier<Retention> retention,
             Set<Long> damagedRuns,
             Set<Long> pinnedRuns) {}
 
@@ -297,6 +299,7 @@ public final class BackupWriter {
         catalog.add(new Manifest.CatalogEntry(plan.run(), plan.millis(), volumes, 0));
         Optional<Set<Long>> pins = series.pins().runs(nowMillis);
         return plan.retention()
+                .get()
                 .apply(
                         catalog,
                         plan.damagedRuns(),

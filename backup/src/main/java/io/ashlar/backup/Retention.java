@@ -19,10 +19,13 @@ import java.util.stream.Stream;
 
 /**
  * Which backups to keep: the {@code last} ones, and the newest of each of that many days, ISO weeks
- * and months (UTC) that have a backup. Backups are ordered by run, and the current time is not
- * used, so a clock that jumps cannot expire all of them.
+ * and months (UTC) that have a backup. Backups are ordered by run, and the current time decides
+ * only when a delay ends, so a clock that jumps cannot expire all of them.
+ *
+ * @param delay how long a backup stays retained after newer ones have displaced it
  */
-public record Retention(int last, int daily, int weekly, int monthly) {
+public record Retention(int last, int daily, int weekly, int monthly, Duration delay) {
+
     /** How long a retired backup's objects stay, for restores that could not write a pin. */
     static final Duration GRACE = Duration.ofDays(1);
 
@@ -34,11 +37,17 @@ public record Retention(int last, int daily, int weekly, int monthly) {
      */
     List<CatalogEntry> apply(
             List<CatalogEntry> catalog, Set<Long> damaged, LongPredicate isPinned, long nowMillis) {
-        List<CatalogEntry> retained =
-                catalog.reversed().stream().filter(CatalogEntry::isRetained).toList();
-        Set<Long> kept = select(retained);
-        kept.addAll(
-                select(retained.stream().filter(entry -> !damaged.contains(entry.run())).toList()));
+        Set<Long> kept = select(catalog, damaged);
+        if (delay.isPositive()) {
+            int settled = settledCount(catalog, nowMillis);
+            kept.addAll(select(catalog.subList(0, settled), damaged));
+            catalog.subList(settled, catalog.size())
+                    .forEach(entry -> {
+                        if (entry.isRetained()) {
+                            kept.add(entry.run());
+                        }
+                    });
+        }
         List<CatalogEntry> next = new ArrayList<>();
         for (CatalogEntry entry : catalog) {
             if (kept.contains(entry.run()) || isPinned.test(entry.run())) {
@@ -53,7 +62,7 @@ public record Retention(int last, int daily, int weekly, int monthly) {
     }
 
     /** The runs of a catalog that are not retained, also those within their grace period. */
-    public Set<Long> surplus(Manifest newest, SeriesContents contents) {
+    public Set<Long> surplus(Manifest newest, SeriesContents contents, long nowMillis) {
         List<CatalogEntry> existing =
                 newest.catalog().stream()
                         .filter(entry -> contents.backup(entry.run()).isPresent())
@@ -64,7 +73,9 @@ public record Retention(int last, int daily, int weekly, int monthly) {
                         .map(Backup::run)
                         .collect(Collectors.toSet());
         Set<Long> surplus = new TreeSet<>();
-        Stream.concat(newest.catalog().stream(), apply(existing, damaged, _ -> false, 1).stream())
+        Stream.concat(
+                        newest.catalog().stream(),
+                        apply(existing, damaged, _ -> false, nowMillis).stream())
                 .filter(entry -> !entry.isRetained())
                 .forEach(entry -> surplus.add(entry.run()));
         return surplus;
@@ -78,6 +89,32 @@ public record Retention(int last, int daily, int weekly, int monthly) {
                                 && nowMillis - entry.retiredMillis() >= GRACE.toMillis())
                 .map(CatalogEntry::run)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /**
+     * How many backups of a catalog were complete a whole delay ago. A catalog has only the times
+     * at which they began, so it is the next one's that proves it. Dates in the future are ignored.
+     */
+    private int settledCount(List<CatalogEntry> catalog, long nowMillis) {
+        int count = 0;
+        for (int i = 0; i < catalog.size(); i++) {
+            long ageMillis = nowMillis - catalog.get(i).millis();
+            if (ageMillis >= delay.toMillis()) {
+                count = i;
+            } else if (ageMillis >= 0) {
+                break;
+            }
+        }
+        return count;
+    }
+
+    private Set<Long> select(List<CatalogEntry> catalog, Set<Long> damaged) {
+        List<CatalogEntry> retained =
+                catalog.reversed().stream().filter(CatalogEntry::isRetained).toList();
+        Set<Long> kept = select(retained);
+        kept.addAll(
+                select(retained.stream().filter(entry -> !damaged.contains(entry.run())).toList()));
+        return kept;
     }
 
     private Set<Long> select(List<CatalogEntry> newestFirst) {

@@ -9,6 +9,7 @@ import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.common.crypt.Nonces;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -148,7 +149,7 @@ class BackupSafetyTest {
 
     @Test
     void clockJumpsNeverLeaveFewerBackupsThanTheCountsSay() {
-        policy.retention = new Retention(2, 3, 0, 0);
+        policy.retention = new Retention(2, 3, 0, 0, Duration.ZERO);
         backUp(4);
         for (long days : new long[] {3650, -7300, 3650, 1, 1, 1}) {
             policy.now += days * PolicyModel.DAY;
@@ -233,7 +234,7 @@ class BackupSafetyTest {
 
     @Test
     void anUnreadableManifestKeepsItsPacksAndStopsNoOtherDeletion() {
-        policy.retention = new Retention(4, 0, 0, 0);
+        policy.retention = new Retention(4, 0, 0, 0, Duration.ZERO);
         backUp(6);
         String name = policy.series().runName(5, "");
         policy.store.flipBit(name, 40);

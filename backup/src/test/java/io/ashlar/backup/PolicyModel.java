@@ -26,7 +26,7 @@ final class PolicyModel {
 
     final MemoryStore store;
     final SortedMap<Long, List<SparseSnapshot>> snapshots = new TreeMap<>();
-    Retention retention = new Retention(2, 0, 0, 0);
+    Retention retention = new Retention(2, 0, 0, 0, Duration.ZERO);
     long now = 20_000 * DAY;
     ObjectId committed;
     ObjectId checkpoint;
@@ -71,7 +71,7 @@ final class PolicyModel {
                         List.copyOf(snapshots.lastEntry().getValue()),
                         previous,
                         checkpoint,
-                        retention,
+                        () -> retention,
                         damagedRuns,
                         Set.of());
         var listener =

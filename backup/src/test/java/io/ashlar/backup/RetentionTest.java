@@ -28,7 +28,7 @@ class RetentionTest {
 
     @Test
     void aYearOfHourlyBackupsIsThinnedOut() {
-        assertThat(after(new Retention(2, 3, 2, 3), 365 * 24, Set.of()))
+        assertThat(after(new Retention(2, 3, 2, 3, Duration.ZERO), 365 * 24, Set.of()))
                 .extracting(entry -> Instant.ofEpochMilli(entry.millis()).toString())
                 .containsExactly(
                         "2026-10-31T23:00:00Z",
@@ -42,7 +42,7 @@ class RetentionTest {
 
     @Test
     void aDamagedBackupDisplacesNoIntactOne() {
-        assertThat(after(new Retention(2, 0, 0, 0), 4, Set.of(3L)))
+        assertThat(after(new Retention(2, 0, 0, 0, Duration.ZERO), 4, Set.of(3L)))
                 .extracting(Manifest.CatalogEntry::run)
                 .containsExactly(2L, 3L, 4L);
     }

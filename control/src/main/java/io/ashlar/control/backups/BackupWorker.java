@@ -234,7 +234,7 @@ final class BackupWorker implements Runnable {
                         volumes,
                         previous,
                         ObjectId.parse(run.object()).orElse(null),
-                        Cleanup.retention(policy),
+                        () -> Cleanup.retention(assignment.metadata().state(), assignment.policy()),
                         status.damagedRuns(),
                         Cleanup.restoredRuns(state, series.id()));
         var tracker = new Tracker(run);

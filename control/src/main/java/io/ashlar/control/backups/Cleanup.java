@@ -20,6 +20,7 @@ import io.ashlar.metadata.backups.BackupStatus;
 import io.ashlar.metadata.backups.ExternalBase;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.state.ControlState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -49,9 +50,14 @@ public final class Cleanup {
         this.isDryRun = isDryRun;
     }
 
-    static Retention retention(BackupPolicy policy) {
+    static Retention retention(ControlState state, BackupPolicy policy) {
         BackupPolicy.Keep keep = policy.settings().keep();
-        return new Retention(keep.last(), keep.daily(), keep.weekly(), keep.monthly());
+        return new Retention(
+                keep.last(),
+                keep.daily(),
+                keep.weekly(),
+                keep.monthly(),
+                Duration.ofSeconds(state.locks().settings().delaySeconds()));
     }
 
     /** The backups of a series from which this cluster is filling volumes. */
@@ -107,7 +113,8 @@ public final class Cleanup {
                     series.pins()
                             .unpinned(
                                     writer.isPresent() && state.versions().active() >= 3
-                                            ? retention(writer.get()).surplus(manifest, contents)
+                                            ? retention(state, writer.get())
+                                                    .surplus(manifest, contents, nowMillis)
                                             : Retention.expired(
                                                     manifest,
                                                     writer.isPresent()

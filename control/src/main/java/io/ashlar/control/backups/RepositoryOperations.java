@@ -27,12 +27,17 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Requests about backup repositories. */
 public final class RepositoryOperations {
 
     private static final int SECRET_MAX = 512;
+
+    /** A series would take the directories of a repository inside it for its own objects. */
+    private static final Pattern INSIDE_SERIES =
+            Pattern.compile("(?i)/series/(.*/)?\\p{XDigit}{8}-[\\p{XDigit}-]{27}(/|$)");
 
     private final ControlAccess control;
     private final LocalNode local;
@@ -89,6 +94,11 @@ public final class RepositoryOperations {
         BackupRepository former = state.backups().repositories().get(name);
         long formerLockSeconds = former == null ? 0 : former.options().objectLockSeconds();
         Repositories.Access access = access(request, formerLockSeconds);
+        if (INSIDE_SERIES.matcher(access.location().url()).find()) {
+            throw ControlException.invalid(
+                    access.location().url() + " is inside another repository",
+                    "choose a location of its own");
+        }
         if (access.location().options().objectLockSeconds()
                 > Math.max(formerLockSeconds, state.locks().settings().lockSecondsMax())) {
             throw ControlException.invalid(

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,22 @@ class BackupsApiTest extends ApiFixture {
         assertThat(metadata.state().administration().audit().toString())
                 .contains("nas")
                 .doesNotContain("abab");
+    }
+
+    /** Its directory would be listed as an object, such as the record of a deletion. */
+    @Test
+    void aRepositoryInsideASeriesIsRefused() throws IOException {
+        Path series = directory.resolve("series").resolve(new UUID(1, 1).toString());
+        Files.createDirectories(series.resolve("manifests"));
+        String body = "{'keySecret': '" + KEY + "', 'url': '%s/manifests/0000000001.deleted'}";
+
+        for (Path path : List.of(series, series.resolveSibling("./" + series.getFileName()))) {
+            assertThat(
+                            failure(put("/v1/backup-repositories/inner", body.formatted(path)), 400)
+                                    .message())
+                    .contains("inside another repository");
+        }
+        assertThat(series.resolve("manifests")).isEmptyDirectory();
     }
 
     @Test
