@@ -61,7 +61,7 @@ public final class VoterLoop {
 
     /**
      * @param isReachable whether a process has responded recently
-     * @param hasRespondedWithin the same, within a given time
+     * @param hasRespondedWithin the same, within a given time, unless it stays isolated
      * @param isIsolated whether other nodes' requests would not reach this node. They soon take
      *     over its roles, and need a leader that receives their requests by then
      * @param links the broken links between nodes

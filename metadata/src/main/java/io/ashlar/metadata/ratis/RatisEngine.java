@@ -342,7 +342,7 @@ public final class RatisEngine implements ConsensusEngine {
 
     @Override
     public LeaderContact leaderContact() {
-        return Statuses.leaderContact(run.division(), probes::isDown);
+        return run.leaderContact(probes::isDown);
     }
 
     @Override

@@ -3,9 +3,11 @@ package io.ashlar.metadata.ratis;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.EngineException;
+import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import io.ashlar.metadata.ratis.server.Appenders;
 import io.ashlar.metadata.ratis.server.SilentPeers;
+import io.ashlar.metadata.ratis.server.SmallSegments;
 import io.ashlar.metadata.ratis.server.StaleLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -70,6 +73,7 @@ final class RatisRun implements AutoCloseable {
             RatisStateMachine machine,
             LeaderClient leaders,
             Appenders appenders,
+            StaleLog staleLog,
             AtomicBoolean isOver,
             EarlyElection election) {
         this.server = server;
@@ -78,7 +82,7 @@ final class RatisRun implements AutoCloseable {
         this.leaders = leaders;
         this.appenders = appenders;
         this.repair = new LeaderRepair(division, appenders);
-        this.stalledLog = new StalledLog(division, appenders);
+        this.stalledLog = new StalledLog(division, appenders, staleLog::committedElsewhere);
         this.isOver = isOver;
         this.election = election;
     }
@@ -122,7 +126,10 @@ final class RatisRun implements AutoCloseable {
                         use,
                         properties,
                         adapter,
-                        silent.addTo(staleLog.addTo(appenders.addTo(RaftTls.parameters(config)))));
+                        silent.addTo(
+                                staleLog.addTo(
+                                        appenders.addTo(
+                                                SmallSegments.addTo(RaftTls.parameters(config))))));
         boolean complete = false;
         try {
             RaftServer.Division division =
@@ -140,6 +147,7 @@ final class RatisRun implements AutoCloseable {
                     adapter,
                     leaders,
                     appenders,
+                    staleLog,
                     isOver,
                     new EarlyElection(server, division, config.timing().electionMin(), silent));
         } finally {
@@ -316,6 +324,18 @@ final class RatisRun implements AutoCloseable {
                         LOG.warn("{} cannot transfer the leadership: {}", self(), e.toString());
                     }
                 });
+    }
+
+    /**
+     * A follower that cannot store committed entries has no contact, although heartbeats arrive.
+     */
+    LeaderContact leaderContact(Predicate<NodeId> isDown) {
+        LeaderContact contact = Statuses.leaderContact(division, isDown);
+        return new LeaderContact(
+                contact.isLeader(),
+                Math.max(contact.silenceNanos(), stalledLog.silenceNanos()),
+                contact.canConnect(),
+                contact.followed());
     }
 
     private void endTerm(Duration timeout) {

@@ -4,6 +4,8 @@ import io.ashlar.metadata.ratis.server.Appenders;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -13,8 +15,9 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.Timestamp;
 
 /**
- * Detects that the leader's disk has stopped storing its log. Ratis then commits nothing, while its
- * heartbeats keep the followers from electing another. Used by the watchdog's thread.
+ * Detects that this node's disk has stopped storing its log. A leader then commits nothing, while
+ * its heartbeats keep the followers from electing another. A follower applies nothing, while it
+ * answers heartbeats. Used by the watchdog's thread, except for {@link #silenceNanos}.
  */
 final class StalledLog {
     private static final long LIMIT_MILLIS = 700;
@@ -25,16 +28,30 @@ final class StalledLog {
     /** A transfer that fails blocks all changes for half of this. */
     private static final long RETRY_MILLIS = 10_000;
 
+    /** With the silence that makes a node lack Raft, this is the limit of a hung SSD. */
+    private static final long FOLLOWER_GRACE_MILLIS = 300;
+
     private final RaftServer.Division division;
     private final Appenders appenders;
+    private final LongSupplier committedElsewhere;
+    private volatile long behindMillis;
     private Timestamp checked = Timestamp.currentTime();
     private long storedIndex;
     private long stalledMillis;
     private long dueMillis = LIMIT_MILLIS;
 
-    StalledLog(RaftServer.Division division, Appenders appenders) {
+    StalledLog(RaftServer.Division division, Appenders appenders, LongSupplier committedElsewhere) {
+        this.committedElsewhere = committedElsewhere;
         this.division = division;
         this.appenders = appenders;
+    }
+
+    /**
+     * For how long a follower counts as not hearing its leader, because it cannot store entries
+     * that a majority has stored. Thread-safe.
+     */
+    long silenceNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(Math.max(0, behindMillis - FOLLOWER_GRACE_MILLIS));
     }
 
     /** Call often. Returns the voter that should lead instead, if any. */
@@ -44,9 +61,13 @@ final class StalledLog {
         RaftLog log = division.getRaftLog();
         long former = storedIndex;
         storedIndex = log.getFlushIndex();
-        if (!division.getInfo().isLeaderReady()
-                || storedIndex != former
-                || storedIndex >= log.getNextIndex() - 1) {
+        boolean isStalled = storedIndex == former && storedIndex < log.getNextIndex() - 1;
+        boolean isBehind =
+                isStalled
+                        && !division.getInfo().isLeader()
+                        && committedElsewhere.getAsLong() > storedIndex;
+        behindMillis = isBehind ? behindMillis + stepMillis : 0;
+        if (!division.getInfo().isLeaderReady() || !isStalled) {
             stalledMillis = 0;
             dueMillis = LIMIT_MILLIS;
             return Optional.empty();

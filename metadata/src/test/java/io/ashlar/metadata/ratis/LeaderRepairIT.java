@@ -1,27 +1,20 @@
 package io.ashlar.metadata.ratis;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ashlar.metadata.LocalCluster;
-import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.EngineStatus.Role;
 import io.ashlar.metadata.engine.Voter;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.segmented.HungLog;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,78 +22,24 @@ import org.junit.jupiter.api.io.TempDir;
 /** The log goes on after the defects of a leader that {@link LeaderRepair} lists. */
 @Tag("cluster")
 class LeaderRepairIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = TestEngines.TIMEOUT;
 
     @TempDir Path root;
-    private final UUID cluster = UUID.randomUUID();
-    private final List<Voter> nodes = LocalCluster.voters(3);
-    private final List<RatisEngine> engines = new ArrayList<>();
-    private final Queue<String> halts = new ConcurrentLinkedQueue<>();
+    @AutoClose private final TestEngines group = new TestEngines(3, Duration.ofSeconds(2));
+    private final List<Voter> nodes = group.nodes;
+    private final List<RatisEngine> engines = group.engines;
 
     /** Starts three nodes, and returns the leader's appenders. */
     private List<LogAppender> start(int voters) {
-        for (Voter node : nodes) {
-            engines.add(start(node, root, nodes.subList(0, voters), engines.size() < voters));
-        }
-        List<RatisEngine> listeners = engines.subList(voters, 3);
-        listeners.forEach(RatisEngine::follow);
-        await().atMost(TIMEOUT)
-                .ignoreExceptions()
-                .until(() -> listeners.stream().allMatch(e -> e.status().role() == Role.LISTENER));
-        assertAllApplyAnEntry();
-        return engines.stream()
-                .flatMap(engine -> engine.run().appenders().running().stream())
-                .toList();
-    }
-
-    private RatisEngine start(Voter node, Path parent, List<Voter> voters, boolean isFirstVoter) {
-        var config =
-                new EngineConfig(
-                        node.node(),
-                        node.raftAddress(),
-                        cluster,
-                        parent.resolve(node.node().toString()),
-                        voters,
-                        isFirstVoter,
-                        new UUID(1, 1),
-                        new EngineConfig.Timing(
-                                Duration.ofSeconds(2), Duration.ofSeconds(3), 1000, 100),
-                        halts::add);
-        return RatisEngine.start(config, new RatisEngineIT.TextMachine());
-    }
-
-    private void assertAllApplyAnEntry() {
-        RatisEngine first = engines.getFirst();
-        await("a commit")
-                .atMost(TIMEOUT)
-                .ignoreExceptions()
-                .untilAsserted(() -> {
-                    first.propose("x".getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(3))
-                            .join();
-                    first.readBarrier(Duration.ofSeconds(3)).join();
-                });
-        long index = first.status().appliedIndex();
-        await("all nodes apply it")
-                .atMost(TIMEOUT)
-                .ignoreExceptions()
-                .until(() -> engines.stream().allMatch(e -> e.status().appliedIndex() >= index));
-        assertThat(halts).isEmpty();
-    }
-
-    @AfterEach
-    void stop() {
-        engines.forEach(RatisEngine::close);
+        group.startAll(root, voters);
+        return group.leader().run().appenders().running();
     }
 
     /** Protects the removal of a hung disk's replicas, if that disk also has the leader's log. */
     @Test
     void changesContinueWhileTheLeadersLogHangs() throws Exception {
         start(3);
-        RatisEngine leader =
-                engines.stream()
-                        .filter(engine -> engine.status().role() == Role.LEADER)
-                        .findFirst()
-                        .orElseThrow();
+        RatisEngine leader = group.leader();
         RatisEngine follower = engines.get((engines.indexOf(leader) + 1) % 3);
         long index = leader.status().appliedIndex();
         Runnable release = HungLog.hang(leader.run().division().getRaftLog());
@@ -113,7 +52,7 @@ class LeaderRepairIT {
         } finally {
             release.run();
         }
-        assertAllApplyAnEntry();
+        group.assertAllApplyAnEntry();
     }
 
     /**
@@ -123,11 +62,7 @@ class LeaderRepairIT {
     @Test
     void changesContinueAfterATransferHasFailedAtOnce() throws Exception {
         start(3);
-        RatisEngine leader =
-                engines.stream()
-                        .filter(each -> each.status().role() == Role.LEADER)
-                        .findAny()
-                        .orElseThrow();
+        RatisEngine leader = group.leader();
         LogAppender appender = leader.run().appenders().running().iterator().next();
         Object server = appender.getServer();
         RatisEngine dead = engines.get(Peers.node(appender.getFollowerId()).value() - 1);
@@ -147,7 +82,7 @@ class LeaderRepairIT {
         } finally {
             field.set(server, executor);
         }
-        assertAllApplyAnEntry();
+        group.assertAllApplyAnEntry();
     }
 
     /** The removal is begun without a majority, and completed by the leader of the next term. */
@@ -161,11 +96,7 @@ class LeaderRepairIT {
         int leaving = followers.getLast();
         Voter removed = nodes.get(leaving);
         List<Voter> others = nodes.stream().filter(node -> !node.equals(removed)).toList();
-        RatisEngine leader =
-                engines.stream()
-                        .filter(each -> each.status().role() == Role.LEADER)
-                        .findAny()
-                        .orElseThrow();
+        RatisEngine leader = group.leader();
         engines.get(staying).close();
         // Ratis goes on waiting for the majority, which needs the stopped node.
         var _ = leader.changeVoters(nodes, others, Set.of(removed.node()));
@@ -174,10 +105,10 @@ class LeaderRepairIT {
                 .until(() -> !leader.run().division().getRaftConf().getPreviousPeers().isEmpty());
         engines.get(leaving).close();
         await("the term ends").atMost(TIMEOUT).until(() -> leader.status().role() != Role.LEADER);
-        engines.set(staying, start(nodes.get(staying), root, nodes, false));
+        engines.set(staying, group.start(nodes.get(staying), root, nodes, false));
         await("the next term").atMost(TIMEOUT).until(leader::isCaughtUpLeader);
 
-        RatisEngine joining = start(removed, root.resolve("empty"), others, false);
+        RatisEngine joining = group.start(removed, root.resolve("empty"), others, false);
         engines.set(leaving, joining);
         joining.follow();
 
@@ -185,12 +116,12 @@ class LeaderRepairIT {
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> joining.run().isListener());
-        assertAllApplyAnEntry();
+        group.assertAllApplyAnEntry();
     }
 
     @Test
     void theOnlyVoterReplacesAStoppedAppender() {
         start(1).getFirst().stopAsync().join();
-        assertAllApplyAnEntry();
+        group.assertAllApplyAnEntry();
     }
 }

@@ -369,7 +369,9 @@ public final class NodeAssembly implements AutoCloseable {
                         server,
                         configuration.node(),
                         groups::isReachable,
-                        (process, within) -> groups.isReachable(process, within.toNanos()),
+                        (process, within) ->
+                                groups.isReachable(process, within.toNanos())
+                                        && !groups.staysIsolated(process),
                         groups::isUnfitToLead,
                         groups::links,
                         groups::sides);

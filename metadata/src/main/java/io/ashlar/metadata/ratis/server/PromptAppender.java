@@ -15,6 +15,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a follower each new commit index immediately, in a heartbeat. Ratis 3.3 sends it only with
@@ -29,12 +31,22 @@ import org.apache.ratis.util.LifeCycle;
  * <p>A read waits for the reply to a request sent after it. Ratis triggers that heartbeat with a
  * flag, which any outgoing request clears, even one built earlier, so a read right after a commit
  * waited for the next regular heartbeat. This class remembers the call id instead.
+ *
+ * <p>If a connection fails after entries were sent, Ratis does not send them again, and replies to
+ * heartbeats do not advance the match index. Only a later entry would, but a leader accepts none
+ * until the first of its term is committed. This class sends the last entry again.
  */
 final class PromptAppender extends GrpcLogAppender {
+    /** Ratis updates the match index just after it has removed the pending request. */
+    private static final long RESEND_MILLIS = 100;
+
     private final Appenders appenders;
 
     /** The newest commit index sent to the follower. Used by the appender's own thread. */
     private long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
+
+    /** Since when sent entries are neither in flight nor acknowledged. Used by the same thread. */
+    private @Nullable Timestamp unacknowledgedSince;
 
     /** A read waits for the answer to a request with this number or a later one. */
     private final AtomicLong awaitedCall = new AtomicLong(-1);
@@ -144,14 +156,39 @@ final class PromptAppender extends GrpcLogAppender {
         return awaitedCall.get() >= super.getCallId();
     }
 
+    private boolean isResendDue() {
+        TermIndex last = getRaftLog().getLastEntryTermIndex();
+        if (last == null
+                || getFollower().getMatchIndex() >= last.getIndex()
+                || getFollower().getNextIndex() <= last.getIndex()
+                || hasPendingDataRequests()) {
+            unacknowledgedSince = null;
+            return false;
+        }
+        if (unacknowledgedSince == null) {
+            unacknowledgedSince = Timestamp.currentTime();
+        }
+        return unacknowledgedSince.elapsedTimeMs() >= RESEND_MILLIS;
+    }
+
+    @Override
+    public long getWaitTimeMs() {
+        long millis = super.getWaitTimeMs();
+        return unacknowledgedSince == null ? millis : Math.min(millis, RESEND_MILLIS);
+    }
+
     @Override
     public boolean shouldSendAppendEntries() {
-        return hasNewCommit() || isAwaited() || super.shouldSendAppendEntries();
+        return isResendDue() || hasNewCommit() || isAwaited() || super.shouldSendAppendEntries();
     }
 
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
+        if (isResendDue()) {
+            getFollower().setNextIndex(getRaftLog().getNextIndex() - 1);
+            unacknowledgedSince = null;
+        }
         boolean hasNewCommit = hasNewCommit();
         if (hasNewCommit) {
             sentCommitIndex =

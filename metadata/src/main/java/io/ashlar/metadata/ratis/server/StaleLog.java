@@ -32,6 +32,7 @@ public final class StaleLog {
     }
 
     private final AtomicLong reported = new AtomicLong(-1);
+    private final AtomicLong reportedMax = new AtomicLong(-1);
     private volatile boolean isStale;
     private long committedMax = -1;
     private long checksBehind;
@@ -51,6 +52,12 @@ public final class StaleLog {
     /** Records the commit index of a leader, or of a node that is in contact with one. */
     public void report(long committed) {
         reported.accumulateAndGet(committed, Math::max);
+        reportedMax.accumulateAndGet(committed, Math::max);
+    }
+
+    /** The highest commit index that was ever reported. */
+    public long committedElsewhere() {
+        return reportedMax.get();
     }
 
     public boolean isStale() {

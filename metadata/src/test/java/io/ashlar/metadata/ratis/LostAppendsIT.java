@@ -1,0 +1,128 @@
+package io.ashlar.metadata.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.ratis.server.SmallSegments;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.raftlog.segmented.HungLog;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Faults that stop appends, or their replies, while heartbeats pass. */
+@Tag("cluster")
+class LostAppendsIT {
+    private static final String APPEND = "RaftServerImpl.appendEntries";
+
+    private static final Duration LIMIT = Duration.ofSeconds(15);
+
+    @TempDir Path root;
+    private final TestEngines group = new TestEngines(3, Duration.ofSeconds(2));
+
+    @AfterEach
+    void stop() {
+        CodeInjectionForTesting.remove(APPEND);
+        group.close();
+    }
+
+    private static void beforeEntriesFrom(NodeId leader, Runnable action) {
+        CodeInjectionForTesting.put(
+                APPEND,
+                (_, from, arguments) -> {
+                    if (Peers.id(leader).equals(from)
+                            && arguments[arguments.length - 1]
+                                    instanceof AppendEntriesRequestProto request
+                            && request.getEntriesCount() > 0) {
+                        action.run();
+                    }
+                    return true;
+                });
+    }
+
+    /** Both followers store the first entry of a term, and the leader reconnects meanwhile. */
+    @Test
+    void aNewLeaderCommitsAfterItsFirstAcknowledgementsWereLost() {
+        group.startAll(root, 3);
+        RatisEngine former = group.leader();
+        int next = (group.engines.indexOf(former) + 1) % 3;
+        RatisEngine leader = group.engines.get(next);
+        var reconnected = new CompletableFuture<Void>();
+        var waiting = new AtomicInteger();
+        beforeEntriesFrom(
+                group.nodes.get(next).node(),
+                () -> {
+                    waiting.incrementAndGet();
+                    reconnected.join();
+                });
+        try {
+            var _ = former.transferLeadership(group.nodes.get(next).node());
+            await("both have the entry").atMost(LIMIT).until(() -> waiting.get() >= 2);
+            var appenders = leader.run().appenders().running();
+            appenders.forEach(each -> leader.run().reconnect(each.getFollowerId()));
+            await("the appends have failed")
+                    .atMost(LIMIT)
+                    .until(() ->
+                            appenders.stream()
+                                    .noneMatch(each ->
+                                            ((GrpcLogAppender) each).hasPendingDataRequests()));
+        } finally {
+            reconnected.complete(null);
+        }
+
+        await("a commit").atMost(LIMIT).until(() -> group.leader().isCaughtUpLeader());
+        group.assertAllApplyAnEntry();
+    }
+
+    /** Its view would stay behind while it is the primary of groups. */
+    @Test
+    void aFollowerWhoseLogHangsLosesContactWithTheLeader() throws Exception {
+        group.startAll(root, 3);
+        RatisEngine leader = group.leader();
+        RatisEngine follower = group.engines.get((group.engines.indexOf(leader) + 1) % 3);
+        long second = TimeUnit.SECONDS.toNanos(1);
+        Runnable release = HungLog.hang(follower.run().division().getRaftLog());
+        try {
+            leader.propose(new byte[] {'y'}, LIMIT).join();
+            await().atMost(LIMIT).until(() -> follower.leaderContact().silenceNanos() > 3 * second);
+        } finally {
+            release.run();
+        }
+        await().atMost(LIMIT).until(() -> follower.leaderContact().silenceNanos() < second);
+    }
+
+    /** So a switch port with a smaller MTU drops no append. */
+    @Test
+    void connectionsToTheRaftPortUseSmallSegments() throws Exception {
+        group.startAll(root, 3);
+        Process ss =
+                new ProcessBuilder(
+                                "ss",
+                                "-Htin",
+                                "state",
+                                "established",
+                                "dst",
+                                group.nodes.getFirst().raftAddress().replaceAll(":.*", ""))
+                        .start();
+        String connections = new String(ss.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(
+                        Pattern.compile(" mss:(\\d+)")
+                                .matcher(connections)
+                                .results()
+                                .map(mss -> Integer.parseInt(mss.group(1))))
+                .isNotEmpty()
+                .allMatch(bytes -> bytes <= SmallSegments.BYTES_MAX);
+    }
+}
