@@ -40,8 +40,9 @@ public final class Logging {
         context.reset();
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.toLevel(configuration.log().level()));
-        root.addAppender(started(context, new ConsoleAppender<>()));
-        root.addAppender(file(context, configuration));
+        root.addAppender(
+                new BackgroundAppender(context, started(context, new ConsoleAppender<>())));
+        root.addAppender(new BackgroundAppender(context, file(context, configuration)));
         if (!root.isDebugEnabled()) {
             // Libraries are verbose at "info", and Ratis's gRPC transport warns several times a
             // second while a peer is down.

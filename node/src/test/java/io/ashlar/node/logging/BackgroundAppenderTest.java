@@ -1,0 +1,71 @@
+package io.ashlar.node.logging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import ch.qos.logback.core.AppenderBase;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class BackgroundAppenderTest {
+    private final LoggerContext context = new LoggerContext();
+    private final Logger log = context.getLogger("test");
+    private final List<String> lines = Collections.synchronizedList(new ArrayList<>());
+    private final CompletableFuture<Void> disk = new CompletableFuture<>();
+    private BackgroundAppender appender;
+
+    @BeforeEach
+    void start() {
+        context.setMDCAdapter(new LogbackMDCAdapter());
+        var target =
+                new AppenderBase<ILoggingEvent>() {
+                    @Override
+                    protected void append(ILoggingEvent event) {
+                        disk.join();
+                        lines.add(event.getThreadName() + ": " + event.getFormattedMessage());
+                    }
+                };
+        target.start();
+        appender = new BackgroundAppender(context, target);
+        log.addAppender(appender);
+    }
+
+    @AfterEach
+    void stop() {
+        disk.complete(null);
+        appender.stop();
+    }
+
+    @Test
+    void aHungDiskBlocksNoCallerAndTheLossIsReported() {
+        for (int i = 0; i < 1 + BackgroundAppender.EVENTS_MAX + 7; i++) {
+            log.error("event {}", i);
+        }
+        disk.complete(null);
+        appender.stop();
+
+        assertThat(lines).hasSize(1 + BackgroundAppender.EVENTS_MAX + 1);
+        assertThat(lines.getFirst()).isEqualTo(Thread.currentThread().getName() + ": event 0");
+        assertThat(lines.getLast()).contains("7 log messages were dropped");
+    }
+
+    @Test
+    void anErrorIsWrittenWithItsPredecessorsBeforeTheCallerContinues() {
+        disk.completeOnTimeout(null, 20, TimeUnit.MILLISECONDS);
+        log.info("first");
+        log.error("halting");
+
+        assertThat(lines).hasSize(2).last().asString().endsWith("halting");
+    }
+}
