@@ -1,5 +1,6 @@
 package io.ashlar.metadata.cluster;
 
+import io.ashlar.common.ErasureCode;
 import io.ashlar.common.Striping;
 
 /**
@@ -49,6 +50,18 @@ public record Pool(
 
     public int pgCount() {
         return striping.count();
+    }
+
+    /** How many failure domains its data survives the loss of, if its groups are complete. */
+    public int failuresSurvived() {
+        return Math.min(
+                replicas - 1, coding.code().map(ErasureCode::parity).orElse(Integer.MAX_VALUE));
+    }
+
+    /** Whether it survives fewer failures, or no longer the loss of a site. */
+    public boolean isWeakerThan(Pool other) {
+        return failuresSurvived() < other.failuresSurvived()
+                || (other.layout.spansSites() && !layout.spansSites());
     }
 
     public Pool with(Compression changed) {

@@ -18,6 +18,7 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -340,7 +341,9 @@ final class JobController {
             return new Progress(
                     State.FAILED, job.left().size(), "what was copied is gone; start it again");
         }
-        return job.left().isEmpty() ? Progress.running(0, "") : byGroup(job);
+        return job.left().isEmpty()
+                ? Progress.running(0, PoolMoves.obstacle(state, move).orElse(""))
+                : byGroup(job);
     }
 
     /** A flatten or a move cannot copy blocks that cannot be read. */

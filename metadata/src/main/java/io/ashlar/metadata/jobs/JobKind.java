@@ -98,7 +98,7 @@ public sealed interface JobKind {
         }
 
         /** The owner may have resumed, so newer writes may be in no frozen layer. */
-        MovePool released() {
+        public MovePool released() {
             return new MovePool(volume, pool, base, first, copied, copying, frozen, 0);
         }
     }

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.state;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.jobs.JobKind.MovePool;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -45,6 +46,33 @@ public final class PoolMoves {
 
     private static boolean holds(VolumeRecord volume, MovePool move) {
         return move.held() == volume.accessEpoch() && volume.layer() == move.frozen() + 1;
+    }
+
+    /**
+     * Why a move may not complete now, with the remedy. The former pool frees the data, so the new
+     * one must have all its replicas, and be no weaker if snapshots were locked meanwhile.
+     */
+    public static Optional<String> obstacle(ControlState state, MovePool move) {
+        VolumeRecord volume = state.volumes().get(move.volume());
+        Pool from = volume == null ? null : state.pools().get(volume.pool());
+        Pool to = state.pools().get(move.pool());
+        if (state.versions().active() < 4 || from == null || to == null) {
+            return Optional.empty();
+        }
+        if (!state.locks().of(move.volume()).isEmpty() && to.isWeakerThan(from)) {
+            return Optional.of(
+                    "the volume has locked snapshots, and pool %s survives fewer failures; strengthen it, or cancel this"
+                            .formatted(to.name()));
+        }
+        long incomplete =
+                state.groupsOf(to.id()).stream()
+                        .filter(group -> group.members().size() < to.replicas())
+                        .count();
+        return incomplete == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "waits until %s groups of pool %s have all their replicas; start or uncordon nodes, or cancel this"
+                                .formatted(incomplete, to.name()));
     }
 
     /** How many layers a volume's move has copied or started to copy; 0 if it is not moving. */

@@ -22,6 +22,7 @@ import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobCommand.ChangeJob.Wish;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.PoolMoves;
@@ -124,6 +125,36 @@ class PoolMoveRulesTest {
         assertThat(volume().pool()).isEqualTo(1);
         copy(job, freeze(job, true));
         assertThat(volume().pool()).isEqualTo(other);
+    }
+
+    /** Protects a volume's redundancy: its former pool frees the data when it has moved. */
+    @Test
+    void itStaysUntilTheGroupsThereAreComplete() {
+        Placement alone = new Placement(new NodeId(1), nodes(1));
+        int thin =
+                (int) cluster.applied(new ClusterCommand.CreatePool("thin", 3, 1, List.of(alone)));
+        long job =
+                cluster.applied(new JobCommand.StartJob(JobKind.MovePool.to(one, thin, 0), STAMP));
+        var group = new PgId(thin, 0);
+        cluster.applied(new JobCommand.FinishLayer(job, group, freeze(job, true)));
+        assertThat(volume().pool()).isEqualTo(1);
+        assertThat(PoolMoves.isHeld(cluster.state(), volume())).isFalse();
+
+        cluster.applied(new ClusterCommand.SetReplicas(thin, 1, 1));
+        cluster.applied(new JobCommand.FinishLayer(job, group, freeze(job, true)));
+        assertThat(volume().pool()).isEqualTo(thin);
+    }
+
+    /** Protects a snapshot that is locked after its volume has begun to move to a weaker pool. */
+    @Test
+    void aLockedSnapshotDoesNotArriveInAWeakerPool() {
+        cluster.applied(new ClusterCommand.SetReplicas(other, 1, 1));
+        long job = start();
+        cluster.applied(new LockCommand.TakeLocked(Tenants.snapshot(one, "kept"), 3600));
+        long last = freeze(job, true);
+        copy(job, 1);
+        copy(job, last);
+        assertThat(volume().pool()).isEqualTo(1);
     }
 
     /** Protects writes that the owner has admitted since it saw the job paused. */

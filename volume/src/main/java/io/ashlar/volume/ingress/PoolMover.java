@@ -81,7 +81,8 @@ final class PoolMover {
                 if (move.copying() == 0
                         && !progress.isFreezing
                         && now - progress.notBeforeNanos >= 0
-                        && context.metadata().isLeader()) {
+                        && context.metadata().isLeader()
+                        && PoolMoves.obstacle(view, move).isEmpty()) {
                     freeze(job.id(), move.volume(), progress);
                 }
             }

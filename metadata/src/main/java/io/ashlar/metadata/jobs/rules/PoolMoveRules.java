@@ -24,7 +24,8 @@ import java.util.List;
 /**
  * Commands that move a volume to another pool (ADR 18). Frozen layers are copied one after the
  * other. The last one is frozen while the volume's owner holds, and the command that reports its
- * last group switches the pool, provided that the owner has not changed.
+ * last group switches the pool, provided that the owner has not changed, and nothing of {@link
+ * PoolMoves#obstacle} applies.
  */
 final class PoolMoveRules {
     private PoolMoveRules() {}
@@ -164,7 +165,10 @@ final class PoolMoveRules {
         if (!left.isEmpty() || volume == null) {
             return step.applied(state);
         }
-        MovePool copied = move.onCopied();
+        MovePool copied =
+                PoolMoves.obstacle(state, move).isPresent()
+                        ? move.onCopied().released()
+                        : move.onCopied();
         state = round(step, state, further, copied);
         boolean isWhole = copied.due(volume) == 0 && PoolMoves.isHeld(state, volume);
         return step.applied(

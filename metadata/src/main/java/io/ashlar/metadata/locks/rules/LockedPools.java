@@ -3,6 +3,7 @@ package io.ashlar.metadata.locks.rules;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.access.Administration;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
@@ -80,6 +81,16 @@ public final class LockedPools {
                 }
             }
         }
+        if (before.versions().active() >= 4
+                && (changesNodes || command instanceof ClusterCommand.SetVoters)) {
+            for (int id : of(before)) {
+                Pool pool = before.pools().get(id);
+                if (pool != null && losesVoters(command, pool, before, after)) {
+                    return "pool %s has locked snapshots, and too few voters might remain to read them after failures; add nodes first, keep the voters, or wait until the locks end"
+                            .formatted(pool.name());
+                }
+            }
+        }
         return null;
     }
 
@@ -92,10 +103,7 @@ public final class LockedPools {
     }
 
     private static boolean isWeaker(@Nullable Pool pool, @Nullable Pool than) {
-        return than != null
-                && (pool == null
-                        || failuresSurvived(pool) < failuresSurvived(than)
-                        || (than.layout().spansSites() && !pool.layout().spansSites()));
+        return than != null && (pool == null || pool.isWeakerThan(than));
     }
 
     /** Whether a pool that spanned sites keeps all its present replicas in the one that is left. */
@@ -110,10 +118,29 @@ public final class LockedPools {
                         .allMatch(node -> pool.layout().sites().contains(before.siteOf(node)));
     }
 
-    private static int failuresSurvived(Pool pool) {
-        return Math.min(
-                pool.replicas() - 1,
-                pool.coding().code().map(ErasureCode::parity).orElse(Integer.MAX_VALUE));
+    /**
+     * Whether the control plane would stop after fewer failures than a pool with locks survives.
+     */
+    private static boolean losesVoters(
+            Command command, Pool pool, ControlState before, ControlState after) {
+        // The control state does not have the voters. Without a setting, there may be more than
+        // three.
+        boolean setsCount = command instanceof ClusterCommand.SetVoters;
+        if (setsCount && after.administration().voters() == Administration.VOTERS_AUTO) {
+            return false;
+        }
+        int byDefault = setsCount ? Integer.MAX_VALUE : 3;
+        return votersDispensable(after, byDefault)
+                < Math.min(pool.failuresSurvived(), votersDispensable(before, byDefault));
+    }
+
+    private static long votersDispensable(ControlState state, int byDefault) {
+        int set = state.administration().voters();
+        long nodes =
+                state.nodes().values().stream()
+                        .filter(node -> node.adminState() != NodeRecord.AdminState.DRAINING)
+                        .count();
+        return (Math.min(nodes, set == Administration.VOTERS_AUTO ? byDefault : set) - 1) / 2;
     }
 
     private static boolean losesDomains(Pool pool, ControlState before, ControlState after) {
