@@ -2349,7 +2349,8 @@ paths:
       summary: Change the cluster lock, or the longest lock of a snapshot.
       description: >-
         While the cluster lock is on, any request that weakens it, a schedule, a backup policy or a
-        repository fails with `delayed`, and takes effect after the delay. Needs format version 3.
+        repository fails with `delayed`, and takes effect after the delay, unless its object changes meanwhile.
+        Only a node's local token can raise `lockSecondsMax`. Needs format version 3.
       x-ashlar-audit: changed the cluster lock
       x-ashlar-role: admin
       x-ashlar-verbs: [lock set]

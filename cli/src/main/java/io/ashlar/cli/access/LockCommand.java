@@ -51,7 +51,7 @@ public final class LockCommand {
                             names = "--max",
                             paramLabel = "TIME",
                             description =
-                                    "The longest lock of a snapshot or a repository; at first 90d.")
+                                    "The longest lock of a snapshot or a repository; at first 90d. Only root raises it, with --local.")
                     @Nullable String max) {
         if (delay == null && trash == null && max == null) {
             throw connection.usage("give --delay, --trash-min or --max");
@@ -114,13 +114,16 @@ public final class LockCommand {
                 connection
                         .client()
                         .change("POST", PATH + "/release", new Schemas.ReleaseLocks(volume, all));
+        String locks = all ? "all locks" : "the locks of volume " + volume;
         int missing = ClusterClient.convert(json, Schemas.Released.class).missingVotes();
         connection.print(
                 json,
                 () ->
                         missing == 0
-                                ? "the locks have ended\n"
-                                : "this server has voted; run the same on "
+                                ? locks + " have ended\n"
+                                : "this server has voted to end "
+                                        + locks
+                                        + "; run the same on "
                                         + missing
                                         + " more within an hour\n");
     }

@@ -16,7 +16,10 @@ export function editLocks({ delaySeconds, trashSecondsMin, lockSecondsMax }) {
       html`<p>With a delay, every change that weakens the protection of data waits that long, also one of this lock.</p>`,
       textField("Delay", "delay", { value: duration(delaySeconds), hint: "Up to 30 d; 0 turns the lock off." }),
       textField("Least time in the trash", "trash", { value: duration(trashSecondsMin), hint: "Needs a delay." }),
-      textField("Longest lock", "longest", { value: duration(lockSecondsMax), hint: "Of a snapshot or a repository." }),
+      textField("Longest lock", "longest", {
+        value: duration(lockSecondsMax),
+        hint: "Of a snapshot or a repository. Only root on a node can raise it.",
+      }),
     ],
     submit: "Save",
     change: ({ delay, trash, longest }) => ({

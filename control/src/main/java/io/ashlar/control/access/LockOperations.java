@@ -48,27 +48,39 @@ public final class LockOperations {
                                 new Schemas.ReleaseVote(
                                         vote.node().value(),
                                         vote.volume()
-                                                .map(state.volumes()::get)
-                                                .map(VolumeRecord::name)
+                                                .map(id ->
+                                                        state.volumes().containsKey(id)
+                                                                ? state.volume(id).name()
+                                                                : id.toString())
                                                 .orElse(null),
                                         vote.end().date()))
                         .toList());
     }
 
     /** Changes the settings that the request has. */
-    public Schemas.Locks set(Schemas.SetLocks request) {
+    public Schemas.Locks set(Schemas.SetLocks request, Caller caller) {
         LockSettings former = control.current().locks().settings();
+        Long max = request.lockSecondsMax();
+        // A token could otherwise lock a full pool for years.
+        if (max != null && max > former.lockSecondsMax() && !isRoot(caller)) {
+            throw ControlException.forbidden(
+                    "no API token can raise the longest lock",
+                    "run 'ashlar lock set --max TIME --local' as root on a node");
+        }
         long delay = Objects.requireNonNullElse(request.delaySeconds(), former.delaySeconds());
         control.submit(
                 new LockCommand.SetLock(
                         new LockSettings(
-                                Objects.requireNonNullElse(
-                                        request.lockSecondsMax(), former.lockSecondsMax()),
+                                Objects.requireNonNullElse(max, former.lockSecondsMax()),
                                 delay,
                                 Objects.requireNonNullElse(
                                         request.trashSecondsMin(),
                                         delay == 0 ? 0 : former.trashSecondsMin()))));
         return show();
+    }
+
+    private boolean isRoot(Caller caller) {
+        return !isSecure || caller.token().equals(Caller.rootOf(self));
     }
 
     public void cancel(String id) {
@@ -81,7 +93,7 @@ public final class LockOperations {
 
     /** Records this server's vote to end locks early. */
     public Schemas.Released release(Schemas.ReleaseLocks request, Caller caller) {
-        if (isSecure && !caller.token().equals(Caller.rootOf(self))) {
+        if (!isRoot(caller)) {
             throw ControlException.forbidden(
                     "no API token can release locks",
                     "run 'ashlar lock release --local' as root on a majority of the servers");

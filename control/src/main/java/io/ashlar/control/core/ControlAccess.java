@@ -203,7 +203,9 @@ public final class ControlAccess {
         return ControlException.conflict(
                 "delayed",
                 "the cluster lock delays " + when,
-                "it then takes effect by itself, unless you run 'ashlar lock cancel " + id + "'");
+                "it then takes effect by itself, unless you change the same object again, or run 'ashlar lock cancel "
+                        + id
+                        + "'");
     }
 
     private Outcome outcomeOf(Command command) {

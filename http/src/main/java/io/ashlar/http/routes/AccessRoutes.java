@@ -93,7 +93,10 @@ final class AccessRoutes {
                                 ops.sso.complete(r.body(Schemas.CompleteSso.class), r.caller())));
 
         routes.get("/v1/locks", (r, p) -> ops.locks.show());
-        routes.add("PATCH", "/v1/locks", (r, p) -> ops.locks.set(r.body(Schemas.SetLocks.class)));
+        routes.add(
+                "PATCH",
+                "/v1/locks",
+                (r, p) -> ops.locks.set(r.body(Schemas.SetLocks.class), r.caller()));
         routes.delete("/v1/locks/changes/{change}", (r, p) -> ops.locks.cancel(p.get("change")));
         routes.add(
                 "POST",

@@ -71,6 +71,14 @@ class LocksApiTest extends ProjectFixture {
     }
 
     @Test
+    void onlyRootRaisesTheLongestLock() throws Exception {
+        assertRefused(
+                call(admin, "PATCH", "/v1/locks", "{'lockSecondsMax':315360000}"), 403, "--local");
+        ok(admin, "PATCH", "/v1/locks", "{'lockSecondsMax':86400}");
+        ok(ROOT, "PATCH", "/v1/locks", "{'lockSecondsMax':315360000}");
+    }
+
+    @Test
     void aClockThatJumpsEndsNoLock() throws Exception {
         fixture.metadata.apply(
                 new LockCommand.AdvanceLockClock(0, Duration.ofDays(3650).toMillis()));
@@ -118,7 +126,7 @@ class LocksApiTest extends ProjectFixture {
                 .contains("delayed by the cluster lock");
         call(admin, "PUT", "/v1/health/mutes/CHANGE_DELAYED", "{'seconds':3600}");
         assertThat(ok(admin, "GET", "/v1/status", "").path("warnings").toString())
-                .contains("schedule hourly takes effect");
+                .contains("schedule hourly (keep from 48 to 1) takes effect");
 
         passMinutes(2);
         assertThat(keep(admin)).isEqualTo(48);

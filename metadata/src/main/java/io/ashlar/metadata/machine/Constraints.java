@@ -5,6 +5,7 @@ import io.ashlar.metadata.backups.rules.FillRules;
 import io.ashlar.metadata.hosts.rules.FreedLuns;
 import io.ashlar.metadata.hosts.rules.MappingRules;
 import io.ashlar.metadata.jobs.rules.VolumeJobs;
+import io.ashlar.metadata.locks.rules.DelayedChanges;
 import io.ashlar.metadata.locks.rules.LockConstraints;
 import io.ashlar.metadata.mirrors.rules.MirrorConstraints;
 import io.ashlar.metadata.model.Command;
@@ -20,7 +21,7 @@ import io.ashlar.metadata.snapshots.rules.SnapshotViews;
 import io.ashlar.metadata.state.ControlState;
 
 /**
- * The rules of format versions 2 and 3 that hold for every command. They compare the state before
+ * The rules of format versions 2 to 4 that hold for every command. They compare the state before
  * and after it, so a new command is covered without knowing of them. A command can be nested in
  * another, so they must be idempotent. They examine only the objects that the command has changed.
  */
@@ -49,7 +50,11 @@ public final class Constraints {
         if (refusal == null && step.checksQuotas()) {
             refusal = Shares.refusal(step, command, after);
         }
-        return refusal != null ? refusal : new Result(after, result.outcome());
+        return refusal != null
+                ? refusal
+                : new Result(
+                        step.isVersion4() ? DelayedChanges.tidied(step, after) : after,
+                        result.outcome());
     }
 
     private static Result ofVersion2(Step step, Command command, Result result) {

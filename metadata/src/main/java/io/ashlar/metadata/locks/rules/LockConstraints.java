@@ -56,7 +56,16 @@ public final class LockConstraints {
             return step.rejected(Reason.LOCKED, problem);
         }
         String weaker = before.locks().settings().isClusterLocked() ? Weakening.of(change) : null;
-        return weaker == null ? null : step.rejected(Reason.DELAYED, weaker);
+        return weaker == null
+                ? null
+                : step.rejected(
+                        Reason.DELAYED, step.isVersion4() ? weaker + values(change) : weaker);
+    }
+
+    private static String values(StateChange change) {
+        List<String> values =
+                SettingChanges.of(change).values().stream().flatMap(List::stream).toList();
+        return values.isEmpty() ? "" : " (" + String.join(", ", values) + ")";
     }
 
     private static @Nullable String problemOfVolume(StateChange change, VolumeId id) {

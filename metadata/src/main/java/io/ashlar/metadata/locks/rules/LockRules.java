@@ -5,16 +5,13 @@ import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.locks.Deadline;
 import io.ashlar.metadata.locks.LockBook;
-import io.ashlar.metadata.locks.LockBook.PendingChange;
 import io.ashlar.metadata.locks.LockBook.ReleaseVote;
 import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.locks.LockSettings;
 import io.ashlar.metadata.mirrors.Mirror;
-import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.SortedMaps;
-import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.rules.Refusals;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
@@ -32,16 +29,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What each {@link LockCommand} does. */
 public final class LockRules {
-    private static final int PENDING_MAX = 256;
-
-    /** Each project may queue this many, so that none blocks the others. */
-    private static final int PENDING_PER_PROJECT_MAX = 8;
-
     private static final long VOTE_MILLIS = 3_600_000;
+    private static final int VOTES_PER_NODE_MAX = 256;
 
     private LockRules() {}
 
@@ -50,8 +44,8 @@ public final class LockRules {
             case LockCommand.LockSnapshot c -> lock(step, c);
             case LockCommand.TakeLocked c -> takeLocked(step, c);
             case LockCommand.SetLock c -> set(step, c.settings());
-            case LockCommand.DelayChange c -> delay(step, c);
-            case LockCommand.CancelChange c -> cancel(step, c.id());
+            case LockCommand.DelayChange c -> DelayedChanges.delay(step, c);
+            case LockCommand.CancelChange c -> DelayedChanges.cancel(step, c.id());
             case LockCommand.VoteRelease c -> vote(step, c);
             case LockCommand.AdvanceLockClock c -> advance(step, c);
         };
@@ -176,68 +170,6 @@ public final class LockRules {
                                         : state.settings()));
     }
 
-    private static Result delay(Step step, LockCommand.DelayChange command) {
-        if (!(step.apply(command.change()).outcome()
-                        instanceof Outcome.Rejected(_, var reason, String description))
-                || reason != Reason.DELAYED) {
-            return step.rejected(
-                    Reason.STALE, "the cluster has changed meanwhile; repeat the request");
-        }
-        LockBook book = step.state().locks();
-        List<PendingChange> pending = new ArrayList<>(book.pending());
-        for (PendingChange other : pending) {
-            if (other.change().equals(command.change())) {
-                return step.applied(step.state(), other.id());
-            }
-        }
-        String project = projectOf(command.change());
-        // Another change of the same thing takes the place of the first, and waits the whole delay.
-        pending.removeIf(other ->
-                other.description().equals(description)
-                        && projectOf(other.change()).equals(project));
-        long ofProjects =
-                pending.stream().filter(other -> !projectOf(other.change()).isEmpty()).count();
-        boolean isFull =
-                project.isEmpty()
-                        ? pending.size() >= PENDING_MAX
-                        : ofProjects >= PENDING_MAX / 2
-                                || pending.stream()
-                                                .filter(other ->
-                                                        projectOf(other.change()).equals(project))
-                                                .count()
-                                        >= PENDING_PER_PROJECT_MAX;
-        if (isFull) {
-            return step.rejected(
-                    Reason.INVALID,
-                    "too many changes wait for the cluster lock's delay; wait, or cancel some with 'ashlar lock cancel'");
-        }
-        // Commands of one log entry share its index.
-        long id = Math.max(step.index(), pending.isEmpty() ? 0 : pending.getLast().id() + 1);
-        pending.add(
-                new PendingChange(
-                        id,
-                        command.change(),
-                        description,
-                        book.after(command.millis(), book.settings().delaySeconds() * 1000)));
-        return step.applied(step.state().withLocks(book.withPending(pending)), id);
-    }
-
-    /** Empty unless a project's token has asked for the change. */
-    public static String projectOf(Command change) {
-        return change instanceof ProjectCommand.InProject(String project, _) ? project : "";
-    }
-
-    private static Result cancel(Step step, long id) {
-        LockBook book = step.state().locks();
-        List<PendingChange> left =
-                book.pending().stream().filter(change -> change.id() != id).toList();
-        return left.size() == book.pending().size()
-                ? step.rejected(
-                        Reason.NOT_FOUND,
-                        "no change " + id + " is pending; 'ashlar lock show' lists them")
-                : step.applied(step.state().withLocks(book.withPending(left)));
-    }
-
     private static Result vote(Step step, LockCommand.VoteRelease command) {
         ControlState state = step.state();
         List<NodeId> servers = state.servers().stream().map(NodeRecord::id).toList();
@@ -249,7 +181,18 @@ public final class LockRules {
         }
         LockBook book = state.locks();
         List<ReleaseVote> votes = new ArrayList<>(book.votes());
-        votes.removeIf(vote -> vote.node().equals(command.node()) || !voters.contains(vote.node()));
+        // Before format version 4, a node has one vote, and a release ends all votes.
+        Predicate<ReleaseVote> isOnThis =
+                vote -> !step.isVersion4() || vote.volume().equals(command.volume());
+        votes.removeIf(vote ->
+                (vote.node().equals(command.node()) && isOnThis.test(vote))
+                        || !voters.contains(vote.node()));
+        if (votes.stream().filter(vote -> vote.node().equals(command.node())).count()
+                >= VOTES_PER_NODE_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    command.node() + " has too many open votes; vote on the other servers first");
+        }
         votes.add(
                 new ReleaseVote(
                         command.node(),
@@ -274,7 +217,8 @@ public final class LockRules {
                         .map(volume ->
                                 book.with(volume, Collections.emptySortedMap())
                                         .withTrash(SortedMaps.without(book.trash(), volume))
-                                        .withVotes(List.of()))
+                                        .withVotes(
+                                                votes.stream().filter(isOnThis.negate()).toList()))
                         .orElse(
                                 LockBook.EMPTY
                                         .withClock(book.clockMillis())
@@ -294,10 +238,6 @@ public final class LockRules {
                                 + Math.clamp(command.elapsedMillis(), 0, LockBook.STEP_MILLIS_MAX));
         LockBook left =
                 book.withTrash(remaining(book, book.trash()))
-                        .withPending(
-                                book.pending().stream()
-                                        .filter(change -> !book.hasPassed(change.due()))
-                                        .toList())
                         .withVotes(
                                 book.votes().stream()
                                         .filter(vote -> !book.hasPassed(vote.end()))
@@ -307,13 +247,7 @@ public final class LockRules {
                 left = left.with(volume.getKey(), remaining(book, volume.getValue()));
             }
         }
-        ControlState state = step.state().withLocks(left);
-        for (PendingChange change : book.pending()) {
-            if (book.hasPassed(change.due())) {
-                state = withChange(step.on(state), change.change());
-            }
-        }
-        return step.applied(state);
+        return step.applied(DelayedChanges.withDue(step.on(step.state().withLocks(left))));
     }
 
     private static <K> SortedMap<K, Deadline> remaining(
@@ -321,18 +255,5 @@ public final class LockRules {
         TreeMap<K, Deadline> left = new TreeMap<>(deadlines);
         left.values().removeIf(book::hasPassed);
         return Collections.unmodifiableSortedMap(left);
-    }
-
-    /** Applies a change without the delay. One that no longer fits the state has no effect. */
-    private static ControlState withChange(Step step, Command change) {
-        LockBook book = step.state().locks();
-        LockSettings settings = book.settings();
-
-        Result result =
-                step.on(step.state().withLocks(book.with(settings.withoutDelay()))).apply(change);
-        ControlState after = result.state();
-        return change instanceof LockCommand.SetLock && result.outcome() instanceof Outcome.Applied
-                ? after
-                : after.withLocks(after.locks().with(settings));
     }
 }

@@ -1,0 +1,161 @@
+package io.ashlar.metadata.locks.rules;
+
+import io.ashlar.metadata.locks.LockBook;
+import io.ashlar.metadata.locks.LockBook.PendingChange;
+import io.ashlar.metadata.locks.LockCommand;
+import io.ashlar.metadata.locks.LockSettings;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.StateChange;
+import io.ashlar.metadata.rules.Step;
+import io.ashlar.metadata.state.ControlState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Queues, cancels, drops and applies the changes that the cluster lock delays. */
+public final class DelayedChanges {
+    private static final int PENDING_MAX = 256;
+
+    /** Each project may queue this many, so that none blocks the others. */
+    private static final int PENDING_PER_PROJECT_MAX = 8;
+
+    private DelayedChanges() {}
+
+    static Result delay(Step step, LockCommand.DelayChange command) {
+        if (!(step.apply(command.change()).outcome()
+                        instanceof Outcome.Rejected(_, var reason, String description))
+                || reason != Reason.DELAYED) {
+            return step.rejected(
+                    Reason.STALE, "the cluster has changed meanwhile; repeat the request");
+        }
+        LockBook book = step.state().locks();
+        List<PendingChange> pending = new ArrayList<>(book.pending());
+        for (PendingChange other : pending) {
+            if (other.change().equals(command.change())) {
+                return step.applied(step.state(), other.id());
+            }
+        }
+        String project = projectOf(command.change());
+        // Another change of the same thing takes the place of the first, and waits the whole delay.
+        Set<String> objects =
+                step.isVersion4() ? objectsOf(step, command.change()).orElse(Set.of()) : Set.of();
+        pending.removeIf(other ->
+                projectOf(other.change()).equals(project)
+                        && (step.isVersion4()
+                                ? isObsolete(step, other, objects)
+                                : other.description().equals(description)));
+        long ofProjects =
+                pending.stream().filter(other -> !projectOf(other.change()).isEmpty()).count();
+        boolean isFull =
+                project.isEmpty()
+                        ? pending.size() >= PENDING_MAX
+                        : ofProjects >= PENDING_MAX / 2
+                                || pending.stream()
+                                                .filter(other ->
+                                                        projectOf(other.change()).equals(project))
+                                                .count()
+                                        >= PENDING_PER_PROJECT_MAX;
+        if (isFull) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "too many changes wait for the cluster lock's delay; wait, or cancel some with 'ashlar lock cancel'");
+        }
+        // Commands of one log entry share its index.
+        long id = Math.max(step.index(), pending.isEmpty() ? 0 : pending.getLast().id() + 1);
+        pending.add(
+                new PendingChange(
+                        id,
+                        command.change(),
+                        description,
+                        book.after(command.millis(), book.settings().delaySeconds() * 1000)));
+        return step.applied(step.state().withLocks(book.withPending(pending)), id);
+    }
+
+    /** Empty unless a project's token has asked for the change. */
+    public static String projectOf(Command change) {
+        return change instanceof ProjectCommand.InProject(String project, _) ? project : "";
+    }
+
+    static Result cancel(Step step, long id) {
+        LockBook book = step.state().locks();
+        List<PendingChange> left =
+                book.pending().stream().filter(change -> change.id() != id).toList();
+        return left.size() == book.pending().size()
+                ? step.rejected(
+                        Reason.NOT_FOUND,
+                        "no change " + id + " is pending; 'ashlar lock show' lists them")
+                : step.applied(step.state().withLocks(book.withPending(left)));
+    }
+
+    /** Applies the changes whose time has come. */
+    static ControlState withDue(Step step) {
+        ControlState state = step.state();
+        LockBook book = state.locks();
+        List<PendingChange> due =
+                book.pending().stream().filter(change -> book.hasPassed(change.due())).toList();
+        for (PendingChange change : due) {
+            // From format version 4 on, one change can drop the next.
+            if (!step.isVersion4() || state.locks().pending().contains(change)) {
+                ControlState rest =
+                        without(state, step.isVersion4() ? change::equals : due::contains);
+                state = undelayed(step.on(rest), change.change()).state();
+            }
+        }
+        return state;
+    }
+
+    private static ControlState without(ControlState state, Predicate<PendingChange> isGone) {
+        LockBook book = state.locks();
+        return state.withLocks(
+                book.withPending(book.pending().stream().filter(isGone.negate()).toList()));
+    }
+
+    /** Applies a change without the delay. One that no longer fits the state has no effect. */
+    private static Result undelayed(Step step, Command change) {
+        LockBook book = step.state().locks();
+        LockSettings settings = book.settings();
+        Result result =
+                step.on(step.state().withLocks(book.with(settings.withoutDelay()))).apply(change);
+        ControlState after = result.state();
+        return change instanceof LockCommand.SetLock && result.outcome() instanceof Outcome.Applied
+                ? result
+                : new Result(after.withLocks(after.locks().with(settings)), result.outcome());
+    }
+
+    /**
+     * Drops the queued changes of the objects that a command has changed. Each replaces all
+     * settings of its object, so it would undo that command.
+     */
+    public static ControlState tidied(Step step, ControlState after) {
+        if (after.locks().pending().isEmpty()) {
+            return after;
+        }
+        Set<String> changed = SettingChanges.of(new StateChange(step.state(), after)).keySet();
+        return changed.isEmpty()
+                ? after
+                : without(after, pending -> isObsolete(step, pending, changed));
+    }
+
+    /** Whether a change concerns one of these objects, or does not apply any more. */
+    private static boolean isObsolete(Step step, PendingChange pending, Set<String> objects) {
+        return objectsOf(step, pending.change())
+                .map(own -> !Collections.disjoint(own, objects))
+                .orElse(true);
+    }
+
+    /** Empty if the change would be refused. */
+    private static Optional<Set<String>> objectsOf(Step step, Command change) {
+        Result trial = undelayed(step.on(without(step.state(), _ -> true)), change);
+        return trial.outcome() instanceof Outcome.Applied
+                ? Optional.of(
+                        SettingChanges.of(new StateChange(step.state(), trial.state())).keySet())
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,140 @@
+package io.ashlar.metadata.locks;
+
+import static io.ashlar.metadata.model.Outcome.Reason.DELAYED;
+import static io.ashlar.metadata.model.Outcome.Reason.LOCKED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.DeviceClass;
+import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.machine.Fixture;
+import io.ashlar.metadata.machine.Tenants;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
+import io.ashlar.metadata.volumes.VolumeCommand;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** What locks keep, whichever commands are sent in whichever order. */
+class LockRulesTest {
+    private static final long DAY = 24 * 3600;
+
+    private final Tenants tenants = new Tenants(4);
+    private final Fixture cluster = tenants.cluster;
+    private final VolumeId db = tenants.created(Tenants.volume("db", Tenants.GIB));
+    private final VolumeId logs = tenants.created(Tenants.volume("logs", Tenants.GIB));
+
+    private Command hourly(int keep, long lockSeconds, VolumeId... volumes) {
+        return new SnapshotCommand.SetSchedule(
+                new SnapshotSchedule(
+                        "hourly", new TreeSet<>(List.of(volumes)), 3600, 0, keep, 0, lockSeconds));
+    }
+
+    private static Command lock(long delaySeconds, long trashSeconds) {
+        return new LockCommand.SetLock(new LockSettings(90 * DAY, delaySeconds, trashSeconds));
+    }
+
+    private void lockSnapshotOf(VolumeId volume) {
+        cluster.applied(new LockCommand.TakeLocked(Tenants.snapshot(volume, "kept"), DAY));
+    }
+
+    private void queue(Command change) {
+        cluster.applied(new LockCommand.DelayChange(change, 0));
+    }
+
+    private void passMinutes(int minutes) {
+        for (int i = 0; i < minutes; i++) {
+            cluster.applied(new LockCommand.AdvanceLockClock(locks().clockMillis(), 60_000));
+        }
+    }
+
+    private LockBook locks() {
+        return cluster.state().locks();
+    }
+
+    private long vote(int node, VolumeId volume) {
+        return cluster.applied(
+                new LockCommand.VoteRelease(new NodeId(node), Optional.of(volume), 0));
+    }
+
+    @Test
+    void lockedSnapshotsKeepTheirVoters() {
+        cluster.applied(Fixture.server(4, "", DeviceClass.SSD));
+        cluster.applied(Fixture.server(5, "", DeviceClass.SSD));
+        lockSnapshotOf(db);
+        cluster.rejected(LOCKED, new ClusterCommand.SetVoters(1));
+        cluster.applied(new ClusterCommand.SetVoters(5));
+        cluster.rejected(LOCKED, new ClusterCommand.SetVoters(3));
+        cluster.applied(new ClusterCommand.SetVoters(0)); // keeps the five
+        cluster.rejected(LOCKED, new ClusterCommand.SetVoters(3));
+    }
+
+    @Test
+    void lockedSnapshotsKeepTheThirdNodeOfAPoolWithTwoReplicas() {
+        cluster.applied(new ClusterCommand.SetReplicas(1, 2, 1));
+        lockSnapshotOf(db);
+        Command drain =
+                new ClusterCommand.SetAdminState(
+                        new NodeId(3), NodeRecord.AdminState.DRAINING, Fixture.STAMP);
+        cluster.rejected(LOCKED, drain);
+        cluster.applied(Fixture.witness(4, ""));
+        cluster.applied(drain);
+    }
+
+    @Test
+    void aDelayedChangeIsDroppedWhenItsObjectChanges() {
+        cluster.applied(hourly(24, 0, db));
+        cluster.applied(lock(60, 0));
+        queue(hourly(23, 0, db));
+        queue(lock(30, 0));
+        cluster.applied(hourly(48, DAY, db, logs));
+        assertThat(locks().pending()).hasSize(1);
+        cluster.applied(lock(DAY, DAY));
+        passMinutes(3);
+        assertThat(cluster.state().schedules().get("hourly").lockSeconds()).isEqualTo(DAY);
+        assertThat(locks().settings()).isEqualTo(new LockSettings(90 * DAY, DAY, DAY));
+    }
+
+    @Test
+    void aDelayedChangeOutlastsRunsAndChangesOfOtherObjects() {
+        cluster.applied(hourly(24, 0, db, logs));
+        cluster.applied(lock(60, 0));
+        queue(hourly(1, 0, db));
+        queue(new SnapshotCommand.DeleteSchedule("hourly"));
+        assertThat(locks().pending()).as("the second replaces the first").hasSize(1);
+        cluster.applied(new SnapshotCommand.NoteSchedule("hourly", 3_600_000));
+        cluster.applied(new VolumeCommand.RenameVolume(db, "db", "other"));
+        cluster.applied(new VolumeCommand.DeleteVolume(logs, 1));
+        cluster.applied(hourly(24, 0, db));
+        cluster.applied(lock(120, 0));
+        passMinutes(2);
+        assertThat(cluster.state().schedules()).isEmpty();
+    }
+
+    @Test
+    void aDelayedChangeNamesTheOldAndTheNewValues() {
+        cluster.applied(hourly(24, 14 * DAY, db, logs));
+        cluster.applied(lock(3 * DAY, 0));
+        assertThat(cluster.rejected(DELAYED, hourly(1, 0, db)))
+                .isEqualTo(
+                        "a change that weakens schedule hourly (keep from 24 to 1, lock from 14d to 0, volumes without logs)");
+        assertThat(cluster.rejected(DELAYED, lock(90, 0))).contains("delay from 3d to 90s");
+    }
+
+    @Test
+    void aNodeCanVoteForSeveralVolumes() {
+        lockSnapshotOf(db);
+        lockSnapshotOf(logs);
+        assertThat(vote(1, db)).isOne();
+        assertThat(vote(1, logs)).isOne();
+        assertThat(vote(2, db)).isZero();
+        assertThat(locks().snapshots()).containsOnlyKeys(logs);
+        assertThat(vote(2, logs)).isZero();
+        assertThat(locks().votes()).isEmpty();
+    }
+}
