@@ -2,7 +2,9 @@ package io.ashlar.replication;
 
 import io.ashlar.common.ProcessId;
 
-/** Tells which nodes are isolated (docs/protocol.md, "Isolated nodes"). Thread-safe. */
+/**
+ * The isolation state of this node and its peers (docs/protocol.md, "Isolated nodes"). Thread-safe.
+ */
 public interface Connectivity {
     /** Whether this node is isolated, and so must neither detect failures nor count as live. */
     boolean isIsolated();

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects data lanes that are broken while heartbeats arrive (docs/protocol.md, "Broken data
  * lanes"). A probe on the data lane accompanies each heartbeat, and a receiver that misses them
- * tells all servers. All then send full-size probes, so that the extent of the fault is known
- * before anyone acts on it.
+ * reports that to all servers. All then send full-size probes, so that the extent of the fault is
+ * known before anyone acts on it.
  *
  * <p>The times do not shrink with the failover timers: the data lane shares its event loops with
  * I/O. Safety does not depend on this class. Thread-safe; the queries take no lock.
@@ -83,6 +83,10 @@ public final class DataLinks {
     private final Map<Link, Long> silentSinceNanos = new TreeMap<>();
 
     private long fullSizeDueNanos;
+
+    /** Whether a peer's report has shown that probes are in use, which a lagging view may not. */
+    private boolean hasReceivedReport;
+
     private volatile Verdict verdict = Verdict.INTACT;
 
     public DataLinks(
@@ -153,7 +157,7 @@ public final class DataLinks {
 
     /** No I/O passes a witness. */
     private boolean takesPart(ControlState state, NodeId node) {
-        return state.versions().active() >= SilentData.FORMAT
+        return (state.versions().active() >= SilentData.FORMAT || hasReceivedReport)
                 && state.nodes().containsKey(node)
                 && !state.isWitness(node)
                 && rules.has(Rule.PROBE_DATA);
@@ -186,6 +190,7 @@ public final class DataLinks {
     }
 
     public synchronized void onReport(NodeId from, SilentData report) {
+        hasReceivedReport = true;
         Peer peer = peers.get(from);
         if (peer != null) {
             boolean isNews = !report.nodes().equals(peer.reported);
@@ -233,7 +238,7 @@ public final class DataLinks {
         verdict =
                 silent.isEmpty()
                         ? Verdict.INTACT
-                        : decide(new DataQuorum(servers, silent, sides.get()));
+                        : decide(new DataQuorum(servers, holders(servers), silent, sides.get()));
         if (verdict.isCutOff && !former.isCutOff) {
             LOG.warn(
                     "{} exchanges heartbeats with its peers but data with too few, and gives up its roles; check the MTU and the data port. Silent: {}",
@@ -263,7 +268,7 @@ public final class DataLinks {
                         .anyMatch(each ->
                                 continuing.contains(each.getKey())
                                         && !each.getValue().isIsolated
-                                        && isMember(each.getKey()));
+                                        && quorum.holders().contains(each.getKey()));
         return new Verdict(
                 canOthersServe && !peersSilentFor(BROKEN_NANOS).isEmpty(),
                 Set.of(),
@@ -272,9 +277,14 @@ public final class DataLinks {
     }
 
     /** Servers that were just added may be a majority, but have no data to serve. */
-    private boolean isMember(NodeId node) {
-        return metadata.state().placementGroups().values().stream()
-                .anyMatch(group -> group.members().containsKey(node));
+    private Set<NodeId> holders(Set<NodeId> servers) {
+        Set<NodeId> holders = new TreeSet<>();
+        metadata.state()
+                .placementGroups()
+                .values()
+                .forEach(group -> holders.addAll(group.members().keySet()));
+        holders.retainAll(servers);
+        return holders.isEmpty() ? servers : holders;
     }
 
     private List<Link> silentFor(long nanos) {

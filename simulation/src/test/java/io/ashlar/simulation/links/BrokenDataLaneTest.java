@@ -208,6 +208,45 @@ final class BrokenDataLaneTest {
     }
 
     @Test
+    void serversWithoutReplicasDoNotOutvoteThoseWithTheData() {
+        // Protects a cluster from new servers behind a misconfigured switch.
+        start(1, new Options.Cluster(7, 1, 3, 2, 1), PgRules.ALL);
+        List<NodeId> members = List.copyOf(group().members().keySet());
+        cluster.log().handOver(members.getFirst());
+        for (NodeId added : allBut(members)) {
+            members.forEach(member -> Fault.SMALL_MTU.between(cluster.network(), added, member));
+        }
+
+        long pause =
+                longestPause(
+                        members, () -> assertThat(isolated()).doesNotContainAnyElementsOf(members));
+
+        assertThat(pause).isLessThan(100 * MILLI);
+        assertThat(group().members()).containsOnlyKeys(members);
+        assertThat(cluster.newest().volumes().values())
+                .allMatch(each -> members.contains(each.owner().node()));
+    }
+
+    @Test
+    void aMemberWhoseViewLacksTheNewFormatIsNotRemoved() {
+        // Protects a group at 'upgrade finalize', from which on probes are expected.
+        start(1, CalmOptions.atFormat3(1, Shape.THREE.cluster), PgRules.ALL);
+        for (int i = 1; i < servers.size(); i++) {
+            cluster.upgradeNode();
+            cluster.world().runFor(5 * SECOND);
+        }
+        NodeId lagging = servers.getFirst();
+        cluster.freezeView(lagging, 5 * SECOND);
+        cluster.upgradeNode();
+
+        boolean isRemoved =
+                cluster.world().runUntil(() -> !group().members().containsKey(lagging), 5 * SECOND);
+
+        assertThat(cluster.newest().versions().active()).isGreaterThan(3);
+        assertThat(isRemoved).isFalse();
+    }
+
+    @Test
     void aShortOutageMovesNothing() {
         start(1, Shape.THREE.cluster, PgRules.ALL);
         PgConfig before = group();
@@ -230,17 +269,24 @@ final class BrokenDataLaneTest {
     }
 
     private void start(long seed, Options.Cluster shape, PgRules rules) {
+        start(seed, CalmOptions.of(seed, shape), rules);
+    }
+
+    private void start(long seed, Options options, PgRules rules) {
         var groups =
                 new ReplicationProgram(rules, ReplicationSettings.DEFAULT, HealingRules.ALL)
                         .scrubbingOnRequest();
         cluster =
                 new SimulatedCluster(
                         seed,
-                        CalmOptions.of(seed, shape).under(Options.Load.idle()),
+                        options.under(Options.Load.idle()),
                         new VolumeProgram(groups, FenceRules.ALL, SessionRules.ALL),
                         false);
         volume = new ScriptedVolume(cluster, 2);
-        servers = cluster.nodes().stream().filter(node -> !shape.isWitness(node)).toList();
+        servers =
+                cluster.nodes().stream()
+                        .filter(node -> !options.cluster().isWitness(node))
+                        .toList();
         cluster.world().runFor(5 * SECOND + cluster.world().random().between(0, SECOND));
     }
 

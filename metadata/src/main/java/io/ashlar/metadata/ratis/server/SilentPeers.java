@@ -17,7 +17,7 @@ import org.apache.ratis.server.protocol.TermIndex;
  * and a voter rejects pre-votes until they have passed. Under the fast failover timers, a voter
  * grants one as soon as the leader has stopped answering heartbeats.
  *
- * <p>A pre-vote binds nobody, so safety does not depend on this. Thread-safe.
+ * <p>Granting a pre-vote changes no Raft state, so safety does not depend on this. Thread-safe.
  */
 public final class SilentPeers {
     private record Source(Predicate<RaftPeerId> isSilent, Supplier<FailoverTimers> timers) {}
