@@ -45,11 +45,15 @@ public final class SteadyLoad {
      * @param senders how many of the first nodes send requests
      */
     public SteadyLoad(long seed, Options.Cluster shape, int senders, long intervalNanos) {
+        this(seed, CalmOptions.of(seed, shape), senders, intervalNanos);
+    }
+
+    public SteadyLoad(long seed, Options options, int senders, long intervalNanos) {
         this.intervalNanos = intervalNanos;
         cluster =
                 new SimulatedCluster(
                         seed,
-                        CalmOptions.of(seed, shape).under(Options.Load.idle()),
+                        options.under(Options.Load.idle()),
                         new ReplicationProgram(PgRules.ALL, ReplicationSettings.DEFAULT)
                                 .scrubbingOnRequest(),
                         false);
@@ -80,6 +84,11 @@ public final class SteadyLoad {
     public ReplicationNode groupsOf(NodeId node) {
         return (ReplicationNode)
                 Objects.requireNonNull(cluster.simNode(node).life()).program().groups();
+    }
+
+    /** Sends further requests only from this many of the first nodes. */
+    public void sendFromFirst(int senders) {
+        clients.subList(senders, clients.size()).clear();
     }
 
     public void onlyWrite() {

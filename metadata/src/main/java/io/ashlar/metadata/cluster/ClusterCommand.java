@@ -295,6 +295,18 @@ public sealed interface ClusterCommand extends Command {
     record ResumeGroup(ReconfigureGroup change, long lastEpoch, long lastSequence)
             implements ClusterCommand, Version4 {}
 
+    /**
+     * Like {@link ReconfigureGroup.Change.Petition}, but the former primary stays a member.
+     *
+     * @param restartPoint the end of the proposer's log, under the conditions of {@link
+     *     ResumeGroup}
+     */
+    record DemotePrimary(
+            PgId pg, long expectedEpoch, ProcessId proposer, Optional<LogEnd> restartPoint)
+            implements ClusterCommand, Version4 {
+        public record LogEnd(long epoch, long sequence) {}
+    }
+
     /** Records that a node has acted on another {@link History}, and does not start. */
     record ReportDivergence(NodeId node) implements ClusterCommand, Version4 {}
 

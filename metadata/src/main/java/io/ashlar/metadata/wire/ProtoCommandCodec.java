@@ -169,6 +169,8 @@ public final class ProtoCommandCodec {
                     message.getSetPoolLatencyBuilder().setPool(pool).setMicros(micros);
             case ClusterCommand.ResumeGroup c ->
                     message.setResumeGroup(ProtoGroupCodec.toMessage(c));
+            case ClusterCommand.DemotePrimary c ->
+                    message.setDemotePrimary(ProtoGroupCodec.toMessage(c));
             case ClusterCommand.ReportDivergence(var node) ->
                     message.setReportDivergence(node.value());
             case ClusterCommand.SetFailover(var mode) -> message.setSetFailover(mode.label());
@@ -305,6 +307,7 @@ public final class ProtoCommandCodec {
                             message.getSetPoolLatency().getPool(),
                             message.getSetPoolLatency().getMicros());
             case RESUME_GROUP -> ProtoGroupCodec.read(message.getResumeGroup());
+            case DEMOTE_PRIMARY -> ProtoGroupCodec.read(message.getDemotePrimary());
             case REPORT_DIVERGENCE ->
                     new ClusterCommand.ReportDivergence(new NodeId(message.getReportDivergence()));
             case SET_FAILOVER ->

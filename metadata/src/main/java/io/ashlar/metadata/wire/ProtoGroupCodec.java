@@ -1,7 +1,9 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.cluster.ClusterCommand;
@@ -83,6 +85,35 @@ final class ProtoGroupCodec {
                 NestedCommands.read(message.getChange(), ClusterCommand.ReconfigureGroup.class),
                 message.getLastEpoch(),
                 message.getLastSequence());
+    }
+
+    static Proto.DemotePrimary toMessage(ClusterCommand.DemotePrimary command) {
+        Proto.DemotePrimary.Builder message =
+                Proto.DemotePrimary.newBuilder()
+                        .setPool(command.pg().pool())
+                        .setGroup(command.pg().index())
+                        .setExpectedEpoch(command.expectedEpoch())
+                        .setNode(command.proposer().node().value())
+                        .setIncarnation(command.proposer().incarnation());
+        command.restartPoint()
+                .ifPresent(end ->
+                        message.getRestartPointBuilder()
+                                .setEpoch(end.epoch())
+                                .setSequence(end.sequence()));
+        return message.build();
+    }
+
+    static Command read(Proto.DemotePrimary message) {
+        Proto.LogEnd end = message.getRestartPoint();
+        return new ClusterCommand.DemotePrimary(
+                new PgId(message.getPool(), message.getGroup()),
+                message.getExpectedEpoch(),
+                new ProcessId(new NodeId(message.getNode()), message.getIncarnation()),
+                message.hasRestartPoint()
+                        ? Optional.of(
+                                new ClusterCommand.DemotePrimary.LogEnd(
+                                        end.getEpoch(), end.getSequence()))
+                        : Optional.empty());
     }
 
     static void write(Proto.State.Builder message, ControlState state) {

@@ -13,7 +13,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterCommand.DemotePrimary;
 import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -22,6 +24,7 @@ import io.ashlar.metadata.cluster.Placement;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.volumes.Durability;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -121,6 +124,24 @@ class GroupRulesTest {
         assertThat(cluster.group().primaryEpoch()).isEqualTo(2);
         cluster.rejected(STALE, reconfigure(2, process(3, 30), new Change.Petition()));
         cluster.rejected(STALE, reconfigure(2, process(1, 10), new Change.Petition()));
+    }
+
+    @Test
+    void aDemotedPrimaryStaysAMember() {
+        cluster.applied(demotion(1, process(3, 30), Optional.empty()));
+        assertThat(cluster.group().primary()).isEqualTo(new NodeId(3));
+        assertThat(cluster.group().members().keySet()).isEqualTo(nodes(1, 2, 3));
+        assertThat(cluster.group().primaryEpoch()).isEqualTo(2);
+        assertThat(cluster.group().restarts().points()).isEmpty();
+        cluster.rejected(STALE, demotion(1, process(2, 20), Optional.empty()));
+        cluster.rejected(STALE, demotion(2, process(3, 30), Optional.empty()));
+
+        cluster.applied(demotion(2, process(2, 20), Optional.of(new DemotePrimary.LogEnd(2, 9))));
+        assertThat(cluster.group().restarts().points()).hasSize(1);
+    }
+
+    private Command demotion(long epoch, ProcessId proposer, Optional<DemotePrimary.LogEnd> end) {
+        return new DemotePrimary(cluster.group().id(), epoch, proposer, end);
     }
 
     @Test

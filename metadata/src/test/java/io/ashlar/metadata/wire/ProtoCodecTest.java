@@ -254,7 +254,12 @@ class ProtoCodecTest {
                             1,
                             9),
                     new ClusterCommand.ReportDivergence(new NodeId(2)),
-                    new ClusterCommand.SetFailover(FailoverMode.FAST));
+                    new ClusterCommand.SetFailover(FailoverMode.FAST),
+                    new ClusterCommand.DemotePrimary(
+                            new PgId(1, 0),
+                            1,
+                            Fixture.process(2, 20),
+                            Optional.of(new ClusterCommand.DemotePrimary.LogEnd(1, 9))));
 
     private static final List<Command> SAMPLES =
             Stream.<Command>concat(

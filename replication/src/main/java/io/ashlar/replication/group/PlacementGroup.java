@@ -475,7 +475,12 @@ public final class PlacementGroup {
         }
         if (primary != null) {
             primary.onTick(now);
-            Change change = proposals.isEmpty() ? membership.next(primary, now) : null;
+            Change change = null;
+            if (proposals.isEmpty()) {
+                change = membership.next(primary, now);
+            } else if (proposals.awaitsFsync()) {
+                change = membership.handOverIfHung(primary);
+            }
             if (change != null) {
                 propose(change, null);
             }
@@ -518,8 +523,31 @@ public final class PlacementGroup {
         if (environment.leases().mayTakeOver(primaryMember.process(), configSinceNanos)
                 && !environment.suspendsFailureDetection()
                 && environment.leases().beginTakeover(primaryMember.process(), configSinceNanos)) {
-            propose(new Change.Petition(), primaryMember.process());
+            if (needsAsSecondary(current, primaryMember.process())) {
+                proposals.proposeDemotion(
+                        current.epoch(), primaryMember.process(), kept.isAsLoaded());
+            } else {
+                propose(new Change.Petition(), primaryMember.process());
+            }
         }
+    }
+
+    /**
+     * Whether the primary is isolated but can still store entries, and the group would be below its
+     * minimum without it. A node that lacks Raft could not join again.
+     */
+    private boolean needsAsSecondary(PgConfig current, ProcessId isolated) {
+        long responsive =
+                current.members().values().stream()
+                        .map(Member::process)
+                        .filter(member ->
+                                member.equals(environment.self())
+                                        || environment.isResponsive(member))
+                        .count();
+        return context.view().versions().active() >= 4
+                && environment.leases().isIsolated(isolated)
+                && environment.isResponsive(isolated)
+                && responsive <= context.inSyncMin();
     }
 
     /**

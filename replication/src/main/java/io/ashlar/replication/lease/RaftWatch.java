@@ -42,6 +42,7 @@ public final class RaftWatch {
     private long evidenceNanos;
 
     private boolean hasContact = true;
+    private boolean isCutOff;
     private volatile boolean lacksRaft;
     private volatile boolean isUnreachableLeader;
 
@@ -100,7 +101,7 @@ public final class RaftWatch {
         }
         // A former leader had contact a moment ago, and still lacks Raft until it hears its
         // successor.
-        boolean isCutOff =
+        isCutOff =
                 isSilent
                         || isUnreachableLeader
                         || !present.canConnect()
@@ -144,7 +145,17 @@ public final class RaftWatch {
         return !lacksRaft && now - polledNanos < QUESTION_VALID_NANOS && !isAskedByMajority(now);
     }
 
-    public synchronized void onLeaderWorks() {
+    /**
+     * Records a working leader's answer.
+     *
+     * @return whether this node lacks Raft from now on
+     */
+    public synchronized boolean onLeaderWorks() {
         evidenceNanos = clock.nanos();
+        boolean isNew = isCutOff && !lacksRaft;
+        if (isNew) {
+            setVerdict(true);
+        }
+        return isNew;
     }
 }

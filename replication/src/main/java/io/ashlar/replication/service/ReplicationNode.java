@@ -614,7 +614,11 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
                                 .send(Lane.LIVENESS, from.node(), Signal.LEADER_WORKS);
                     }
                 }
-                case LEADER_WORKS -> environment.raft().onLeaderWorks();
+                case LEADER_WORKS -> {
+                    if (environment.raft().onLeaderWorks()) {
+                        livenessShard.execute(ReplicationNode.this::sendHeartbeat);
+                    }
+                }
                 case LEASES_RELEASED -> {
                     if (release.acceptsReleases(environment.clock().nanos())) {
                         leases.onReleased(from);

@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 
 /**
  * One fault and its repair, in a calm cluster with the shipped timers. The run checks how long the
- * commands of Linux hosts wait (docs/simulation.md). The seed chooses the victim, whether
- * it is the Raft leader, and when snapshots are taken.
+ * commands of Linux hosts wait (docs/simulation.md). The seed chooses the victim, whether it is the
+ * Raft leader, and when snapshots are taken.
  */
 final class ProgressRun {
     static final long BOUND_NANOS = 3 * SECOND;
@@ -55,7 +55,9 @@ final class ProgressRun {
         ENCODED(new Options.Cluster(6, 1, 3, 2, 2 * GROUPS)),
         CLASSES(Options.Cluster.classes(4, 2, GROUPS)),
         TWO_SERVERS(Options.Cluster.twoServers(1, GROUPS)),
-        TWO_SITES(Options.Cluster.twoSites(2, GROUPS));
+        TWO_SITES(Options.Cluster.twoSites(2, GROUPS)),
+        /** Writes need every replica, so only a fault of Raft leaves a serving majority. */
+        NO_SPARE_REPLICA(new Options.Cluster(3, 1, 3, 3, GROUPS));
 
         @SuppressWarnings("ImmutableEnumChecker") // a record of numbers
         final Options.Cluster cluster;
@@ -203,7 +205,7 @@ final class ProgressRun {
         }
     }
 
-    private void takeSnapshots(String name) {
+    void takeSnapshots(String name) {
         for (VolumeId volume : volumes) {
             SnapshotWorkload.Access access = cluster.access();
             if (access != null) {

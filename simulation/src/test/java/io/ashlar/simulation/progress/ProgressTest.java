@@ -18,6 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The progress check; docs/simulation.md has its options. */
 class ProgressTest {
@@ -106,21 +108,38 @@ class ProgressTest {
     }
 
     @Test
-    void aPrimaryWithoutRaftStaysIfItsGroupNeedsIt() {
+    void aNodeThatCannotConnectToTheLeaderIsReplacedWithinTheBound() {
+        // Its slow detection leaves the least margin.
+        assertProgress(List.of(new Case(SingleFault.RAFT_OUT, Shape.THREE_NODES, 3)));
+    }
+
+    @Test
+    void aPoolWithoutASpareReplicaServesWhileANodeLacksRaft() {
+        assertProgress(List.of(new Case(SingleFault.RAFT, Shape.NO_SPARE_REPLICA, 1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 5 * SimWorld.SECOND})
+    void aPrimaryWithoutRaftStaysAMemberIfItsGroupNeedsIt(long sinceOtherFailureNanos) {
         var run = new ProgressRun(1, Shape.FIVE_NODES, PgRules.ALL, FenceRules.ALL);
         run.startHosts();
-        run.cluster.kill(run.peer);
-        run.cluster.world().runFor(5 * SimWorld.SECOND);
-        PgConfig degraded =
-                run.cluster.newest().placementGroups().values().stream()
-                        .filter(group -> group.members().size() == 2)
+        PgConfig group = run.cluster.newest().placementGroups().firstEntry().getValue();
+        NodeId raftless = group.primary();
+        NodeId dead =
+                group.members().keySet().stream()
+                        .filter(member -> !member.equals(raftless))
                         .findFirst()
                         .orElseThrow();
-        List<NodeId> others = run.allBut(List.of(degraded.primary(), run.peer));
+        List<NodeId> others = run.allBut(List.of(raftless, dead));
         run.cluster.log().handOver(others.getFirst());
-        others.forEach(other -> run.cluster.log().block(other, degraded.primary()));
-        run.cluster.world().runFor(4 * SimWorld.SECOND);
-        assertThat(run.cluster.newest().placementGroups().get(degraded.id()).members()).hasSize(2);
+        run.cluster.kill(dead);
+        run.cluster.world().runFor(sinceOtherFailureNanos);
+        others.forEach(other -> run.cluster.log().block(other, raftless));
+        run.cluster.world().runFor(ProgressRun.BOUND_NANOS);
+
+        PgConfig after = run.cluster.newest().placementGroups().get(group.id());
+        assertThat(after.primary()).isNotEqualTo(raftless);
+        assertThat(after.members()).containsKey(raftless).doesNotContainKey(dead);
     }
 
     @Test

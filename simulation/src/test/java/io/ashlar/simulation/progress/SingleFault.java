@@ -8,6 +8,7 @@ import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.simulation.Options;
 import io.ashlar.simulation.SimulatedCluster;
 import io.ashlar.simulation.world.SimNetwork;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -46,6 +47,9 @@ enum SingleFault {
     static final long NANOS = 9 * SECOND;
 
     boolean appliesTo(Options.Cluster shape) {
+        if (shape.inSyncMin() == shape.replicas()) {
+            return EnumSet.of(RAFT, RAFT_IN, RAFT_OUT, RAFT_LINK).contains(this);
+        }
         return switch (this) {
             case SITE_LOSS, SITE_ISOLATION, LINK_BETWEEN_SITES ->
                     shape.layout() == Options.Layout.TWO_SITES;

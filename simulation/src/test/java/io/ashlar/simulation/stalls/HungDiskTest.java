@@ -9,6 +9,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.SlowComponent;
+import io.ashlar.simulation.CalmOptions;
 import io.ashlar.simulation.Options;
 import io.ashlar.simulation.SimulatedCluster;
 import io.ashlar.simulation.SteadyLoad;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A disk that hangs and reports no error (docs/protocol.md, "Hung devices"). */
 final class HungDiskTest {
+    private static final long SEED = 62;
     private static final long HANGS = 40 * SECOND;
     private static final long SSD_PAUSE_MAX = 2 * SECOND;
     private static final long HDD_PAUSE_MAX = 6 * SECOND;
@@ -136,6 +138,45 @@ final class HungDiskTest {
     }
 
     @Test
+    void primariesStayIfAllDisksHangBeforeNodesReportHangs() {
+        // Protects a cluster at format version 3 from endless hand-overs.
+        start(CalmOptions.atFormat3(SEED, shape(3, 2)));
+        long index = cluster.newest().index();
+        cluster.nodes().forEach(node -> cluster.hangDisk(node, HANGS));
+        cluster.world().runFor(4 * SECOND);
+        assertThat(cluster.newest().index()).isEqualTo(index);
+    }
+
+    @Test
+    void anIsolatedMemberDoesNotSucceedAHungPrimary() {
+        // Protects reads, which a primary without a lease cannot serve.
+        start(3, 3);
+        NodeId raftless = new NodeId(3);
+        cluster.log().handOver(new NodeId(1));
+        cluster.nodes().subList(0, 2).forEach(other -> cluster.log().block(other, raftless));
+        load.sendFromFirst(2);
+        cluster.world().runFor(3 * SECOND);
+        cluster.hangDiskReads(new NodeId(1), HANGS);
+        cluster.hangDiskReads(new NodeId(2), HANGS);
+        assertThat(cluster.world().runUntil(() -> isPrimary(raftless), 4 * SECOND)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 800 * MILLI})
+    void aHungPrimaryHandsOverWhileARemovalWaitsForItsFsync(long sinceKillNanos) {
+        // Protects pools with cached writes, whose primaries fsync before they remove a member.
+        start(CalmOptions.of(SEED, shape(3, 1)).withCaches());
+        load.sendFromFirst(2);
+        cluster.world().runFor(SECOND);
+        cluster.log().handOver(new NodeId(1));
+        cluster.kill(new NodeId(3));
+        cluster.world().runFor(sinceKillNanos);
+        cluster.hangDisk(new NodeId(2), HANGS);
+        cluster.world().runFor(5 * SECOND);
+        assertThat(isPrimary(new NodeId(2))).isFalse();
+    }
+
+    @Test
     void aBusyDiskIsNotHung() {
         // Protects an overloaded cluster from losing replicas too.
         start(3, 2);
@@ -169,8 +210,20 @@ final class HungDiskTest {
     }
 
     private void start(int replicas, int inSyncMin) {
-        load = new SteadyLoad(62, new Options.Cluster(3, 1, replicas, inSyncMin, 4), 3, 40 * MILLI);
+        start(CalmOptions.of(SEED, shape(replicas, inSyncMin)));
+    }
+
+    private void start(Options options) {
+        load = new SteadyLoad(SEED, options, 3, 40 * MILLI);
         cluster = load.cluster();
+    }
+
+    private static Options.Cluster shape(int replicas, int inSyncMin) {
+        return new Options.Cluster(3, 1, replicas, inSyncMin, 4);
+    }
+
+    private boolean isPrimary(NodeId node) {
+        return groups().stream().anyMatch(group -> group.primary().equals(node));
     }
 
     private Collection<PgConfig> groups() {

@@ -56,6 +56,7 @@ public final class ClusterRules {
             case ClusterCommand.DeletePool c -> PoolRules.delete(step, c);
             case ClusterCommand.ReconfigureGroup c -> GroupRules.reconfigure(step, c);
             case ClusterCommand.ResumeGroup c -> GroupRules.resume(step, c);
+            case ClusterCommand.DemotePrimary c -> GroupRules.demote(step, c);
             case ClusterCommand.ReportDivergence c -> NodeRules.reportDivergence(step, c);
             case ClusterCommand.MoveReplica c -> GroupRules.moveReplica(step, c);
             case ClusterCommand.NoteScrubs c -> GroupRules.noteScrubs(step, c);

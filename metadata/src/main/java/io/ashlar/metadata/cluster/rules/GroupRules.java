@@ -38,22 +38,44 @@ final class GroupRules {
                 group -> change(step, group, command));
     }
 
-    /** Records where the new primary's log ends, unless cached writes make that meaningless. */
     static Result resume(Step step, ClusterCommand.ResumeGroup command) {
-        Result result = reconfigure(step, command.change());
-        PgConfig former = step.state().placementGroups().get(command.change().pg());
-        PgConfig group = result.state().placementGroups().get(command.change().pg());
+        return withRestartPoint(
+                step,
+                reconfigure(step, command.change()),
+                command.change().pg(),
+                command.lastEpoch(),
+                command.lastSequence());
+    }
+
+    static Result demote(Step step, ClusterCommand.DemotePrimary command) {
+        Result result =
+                ifCurrent(
+                        step,
+                        command.pg(),
+                        command.expectedEpoch(),
+                        command.proposer(),
+                        group -> takeOver(step, group, command.proposer(), group.members()));
+        return command.restartPoint()
+                .map(end ->
+                        withRestartPoint(step, result, command.pg(), end.epoch(), end.sequence()))
+                .orElse(result);
+    }
+
+    /** Records where the new primary's log ends, unless cached writes make that meaningless. */
+    private static Result withRestartPoint(
+            Step step, Result result, PgId pg, long lastEpoch, long lastSequence) {
+        PgConfig former = step.state().placementGroups().get(pg);
+        PgConfig group = result.state().placementGroups().get(pg);
         if (former == null || group == null || group.primaryEpoch() == former.primaryEpoch()) {
             return result;
         }
-        RestartPoints points =
-                former.restarts().continuing(command.lastEpoch(), command.lastSequence());
+        RestartPoints points = former.restarts().continuing(lastEpoch, lastSequence);
         points =
                 CachedWrites.mayBeIn(step.state(), group.id().pool())
                         ? points.since(group.epoch())
                         : points.with(
                                 group.epoch(),
-                                command.lastSequence(),
+                                lastSequence,
                                 former.members().keySet().containsAll(former.targets()));
         return step.applied(result.state().withGroup(group.with(points)));
     }
@@ -251,6 +273,13 @@ final class GroupRules {
     }
 
     private static Result petition(Step step, PgConfig group, ProcessId proposer) {
+        TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
+        members.remove(group.primary());
+        return takeOver(step, group, proposer, members);
+    }
+
+    private static Result takeOver(
+            Step step, PgConfig group, ProcessId proposer, SortedMap<NodeId, Member> members) {
         if (!group.isMember(proposer) || group.isPrimary(proposer)) {
             return step.rejected(
                     Reason.STALE,
@@ -260,8 +289,6 @@ final class GroupRules {
                             + proposer
                             + " is not one");
         }
-        TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
-        members.remove(group.primary());
         return step.applied(step.state().withGroup(led(step, group, proposer.node(), members)));
     }
 

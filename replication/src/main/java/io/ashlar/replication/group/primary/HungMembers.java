@@ -6,8 +6,10 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.latency.DeviceHangs;
+import io.ashlar.replication.wire.LatencyMessage.HangReport;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -44,19 +46,26 @@ final class HungMembers {
 
     /**
      * Returns a working secondary, if the primary's own device hangs. That needs the members'
-     * promises, which show that each has all committed entries.
+     * promises, which show that each has all committed entries. Before nodes report their hangs,
+     * every secondary would seem to work.
      */
     @Nullable NodeId successor(Primary primary) {
         DeviceHangs hangs = environment.slowness().get().hangs();
         PgConfig config = primary.config();
         Member self = hangs.isEmpty() ? null : config.members().get(config.primary());
         if (self == null
+                || group.view().versions().active() < HangReport.FORMAT_VERSION
                 || !hangs.isHung(self.node(), self.device())
                 || !primary.hasPromises()
                 || primary.readLeases().areHeldByNonMembers()) {
             return null;
         }
-        List<Member> working = working(primary, hangs);
+        Set<NodeId> lost = primary.lostMembers();
+        List<Member> working =
+                working(primary, hangs).stream()
+                        .filter(member -> !lost.contains(member.node()))
+                        .filter(member -> !environment.leases().isIsolated(member.process()))
+                        .toList();
         return working.isEmpty() ? null : working.get(config.id().index() % working.size()).node();
     }
 

@@ -185,6 +185,7 @@ final class Members {
                 && !member.failed
                 && member.durable >= committed
                 && group.isRegistered(member.process)
+                && !environment.leases().isIsolated(member.process)
                 && !environment.leases().hasReleased(member.process)
                 && !environment.leases().isLeaving(member.process)
                 && isWritable(member)
@@ -219,12 +220,23 @@ final class Members {
         for (SecondaryState member : secondaries.values()) {
             // An isolated member may still store entries, which is better than too few members.
             if (environment.leases().hasReleased(member.process)
-                    && secondaries.size() - lost.size() >= group.inSyncMin()
+                    && countResponsiveBesides(member, lost) >= group.inSyncMin()
                     && !environment.suspendsFailureDetection()) {
                 lost.add(member.process.node());
             }
         }
         return lost;
+    }
+
+    /** Counts this process too. */
+    private long countResponsiveBesides(SecondaryState member, Set<NodeId> lost) {
+        return 1
+                + secondaries.values().stream()
+                        .map(other -> other.process)
+                        .filter(other ->
+                                !other.equals(member.process) && !lost.contains(other.node()))
+                        .filter(environment::isResponsive)
+                        .count();
     }
 
     /**

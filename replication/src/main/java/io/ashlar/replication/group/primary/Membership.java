@@ -44,11 +44,9 @@ public final class Membership {
         if (!lost.isEmpty()) {
             return new Change.Remove(new TreeSet<>(lost));
         }
-        NodeId working = hungMembers.successor(primary);
-        if (working != null
-                && environment.metadata().isInTouch()
-                && environment.handOvers().begin(true)) {
-            return new Change.HandOver(working);
+        Change handOver = handOverIfHung(primary);
+        if (handOver != null) {
+            return handOver;
         }
         Set<NodeId> hung = hungMembers.removable(primary);
         if (!hung.isEmpty() && !environment.suspendsFailureDetection()) {
@@ -100,6 +98,16 @@ public final class Membership {
         return extra.isEmpty() || primary.readLeases().areHeldBy(extra)
                 ? null
                 : new Change.Remove(new TreeSet<>(extra));
+    }
+
+    /** Returns a hand-over, with its slot acquired, if the primary's own device hangs. */
+    public @Nullable Change handOverIfHung(Primary primary) {
+        NodeId working = hungMembers.successor(primary);
+        return working != null
+                        && environment.metadata().isInTouch()
+                        && environment.handOvers().begin(true)
+                ? new Change.HandOver(working)
+                : null;
     }
 
     /**

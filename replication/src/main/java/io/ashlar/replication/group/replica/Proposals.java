@@ -5,6 +5,7 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.cluster.ClusterCommand;
+import io.ashlar.metadata.cluster.ClusterCommand.DemotePrimary;
 import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup.Change;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -13,6 +14,7 @@ import io.ashlar.metadata.model.Outcome;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +42,9 @@ public final class Proposals {
 
         long submittedNanos;
         boolean inFlight;
+
+        /** Whether it is not yet submitted, because the log is being fsynced. */
+        boolean awaitsFsync;
 
         Proposal(Change change, Command command, long expectedEpoch, @Nullable ProcessId against) {
             this.command = command;
@@ -76,10 +81,17 @@ public final class Proposals {
         return open.isEmpty();
     }
 
+    /** Whether the only open proposal waits for the local device, and so may never be submitted. */
+    public boolean awaitsFsync() {
+        return open.size() == 1 && open.getFirst().awaitsFsync;
+    }
+
     /** Whether the end of the log may already be a restart point, so that it must not grow. */
     public boolean resumes() {
         for (Proposal proposal : open) {
-            if (proposal.command instanceof ClusterCommand.ResumeGroup) {
+            if (proposal.command instanceof ClusterCommand.ResumeGroup
+                    || (proposal.command instanceof DemotePrimary demotion
+                            && demotion.restartPoint().isPresent())) {
                 return true;
             }
         }
@@ -142,23 +154,52 @@ public final class Proposals {
             boolean force,
             boolean resumes) {
         var command = new ClusterCommand.ReconfigureGroup(pg, epoch, environment.self(), change);
-        LogEntry last = replica.newest();
+
         Proposal proposal =
                 new Proposal(
                         change,
                         resumes
                                 ? new ClusterCommand.ResumeGroup(
-                                        command,
-                                        last == null ? 0 : last.epoch(),
-                                        replica.lastSequence())
+                                        command, lastEpoch(), replica.lastSequence())
                                 : command,
                         epoch,
                         against);
+        begin(proposal, force && mayLeaveAlone(change));
+    }
+
+    /**
+     * Proposes a takeover after which the primary is a secondary.
+     *
+     * @param resumes whether it makes the end of the log a restart point
+     */
+    public void proposeDemotion(long epoch, ProcessId primary, boolean resumes) {
+        var end = new DemotePrimary.LogEnd(lastEpoch(), replica.lastSequence());
+        var command =
+                new DemotePrimary(
+                        pg,
+                        epoch,
+                        environment.self(),
+                        resumes ? Optional.of(end) : Optional.empty());
+        begin(new Proposal(new Change.Petition(), command, epoch, primary), false);
+    }
+
+    private long lastEpoch() {
+        LogEntry last = replica.newest();
+        return last == null ? 0 : last.epoch();
+    }
+
+    private void begin(Proposal proposal, boolean fsyncsFirst) {
         open.add(proposal);
-        LOG.debug("{}: at epoch {} proposes to {}", pg, epoch, describe(change));
-        if (force && mayLeaveAlone(change)) {
+        LOG.debug(
+                "{}: at epoch {} proposes to {}",
+                pg,
+                proposal.expectedEpoch,
+                describe(proposal.change));
+        if (fsyncsFirst) {
             proposal.inFlight = true;
+            proposal.awaitsFsync = true;
             replica.fsync(stored -> {
+                proposal.awaitsFsync = false;
                 proposal.inFlight = false;
                 if (!stored) {
                     proposal.rejectedAt = 0; // never submitted

@@ -96,19 +96,7 @@ public record GroupEnvironment(
     }
 
     private boolean lacksRaft() {
-        return raft.lacksRaft() && rules.has(Rule.RAFTLESS_IS_ISOLATED) && !isNeededAsPrimary();
-    }
-
-    /** A takeover drops the primary, and without Raft it could not join again. */
-    private boolean isNeededAsPrimary() {
-        ControlState view = metadata.state();
-        return view.placementGroups().values().stream()
-                .anyMatch(group -> {
-                    Pool pool = view.pools().get(group.id().pool());
-                    return pool != null
-                            && group.primary().equals(self.node())
-                            && group.members().size() <= pool.inSyncMin();
-                });
+        return raft.lacksRaft() && rules.has(Rule.RAFTLESS_IS_ISOLATED);
     }
 
     private boolean isCutOff(long silenceNanos) {
@@ -118,6 +106,12 @@ public record GroupEnvironment(
                         process -> !leases.isUnresponsive(process, silenceNanos))
                 || (rules.has(Rule.TIE_BREAK) && tieBreak.defers(silenceNanos))
                 || dataLinks.isCutOff();
+    }
+
+    /** Whether another process answers heartbeats and exchanges data with this one. */
+    public boolean isResponsive(ProcessId peer) {
+        return !leases.isUnresponsive(peer, timers().silenceNanos())
+                && !dataLinks.deniesLease(peer.node());
     }
 
     /**
