@@ -88,7 +88,7 @@ install_packages() {
 
 # Whether a suite has yet to install its programs from conda-forge.
 needs_micromamba() {
-    [[ " ${SUITES[*]} " = *" backup "* && ! -x target/seaweedfs/bin/weed ]] \
+    [[ " ${SUITES[*]} " = *" backup "* && ! (-x target/seaweedfs/bin/weed && -x target/minio/bin/minio) ]] \
         || [[ " ${SUITES[*]} " = *" kubernetes "* && ! -x system-tests/target/kubernetes/programs/bin/helm ]]
 }
 

@@ -126,10 +126,17 @@ public final class Inventory {
                 series.tryToDelete(mark);
             }
         }
-        if (now.failure != null) {
-            throw now.failure;
+        return now.complete();
+    }
+
+    /**
+     * @throws StorageException if the store has refused to read a manifest
+     */
+    Inventory complete() {
+        if (failure != null) {
+            throw failure;
         }
-        return now;
+        return this;
     }
 
     /**

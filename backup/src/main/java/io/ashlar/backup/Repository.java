@@ -124,9 +124,16 @@ public final class Repository implements AutoCloseable {
         return series(new UUID(0, 0)).tryToDelete(name);
     }
 
-    /** See {@link ObjectStore#extendLocks}. */
-    public void extendLocks(Runnable onProgress) {
-        store.extendLocks(onProgress);
+    /**
+     * Keeps the backups of all series locked for the store's period, if it has one.
+     *
+     * @param written the series that has a new backup
+     * @param onProgress an exception of it ends the call; the next one continues from there
+     */
+    public void extendLocks(UUID written, Runnable onProgress) {
+        store.lockDate()
+                .ifPresent(until ->
+                        new LockExtension(this, store, key, until, onProgress).run(written));
     }
 
     public Series series(UUID id) {
@@ -141,6 +148,7 @@ public final class Repository implements AutoCloseable {
     void remove(Series series) {
         store.deleteDirectory(SERIES + "/" + series.id());
         catalog().unregister(series.id());
+        LockExtension.forget(store, series.id());
     }
 
     @Override

@@ -2,9 +2,14 @@ package io.ashlar.backup;
 
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,6 +27,14 @@ final class MemoryStore implements ObjectStore {
     volatile boolean crashesAfterEffect;
 
     volatile boolean listsNothing;
+
+    /** Null without Object Lock. */
+    volatile Instant lockDate;
+
+    /** Until when extensions have locked each object. */
+    final Map<String, Instant> locks = new HashMap<>();
+
+    int extensions;
 
     MemoryStore copy() {
         MemoryStore copy = new MemoryStore();
@@ -106,6 +119,22 @@ final class MemoryStore implements ObjectStore {
     @Override
     public void delete(String name) {
         call(() -> objects.remove(name));
+    }
+
+    @Override
+    public Optional<Instant> lockDate() {
+        return Optional.ofNullable(lockDate);
+    }
+
+    @Override
+    public void extendLocks(Collection<String> names, Instant until, Runnable onProgress) {
+        for (String name : names) {
+            if (call(() -> objects.containsKey(name))) {
+                locks.put(name, until);
+                extensions++;
+                onProgress.run();
+            }
+        }
     }
 
     @Override

@@ -56,6 +56,11 @@ public record RepositoryKey(Secret secret) {
         return HexFormat.of().formatHex(derive("policy " + policy).getEncoded(), 0, 16);
     }
 
+    /** Authenticates a record of how far the object locks are extended. */
+    public String tagOfLocks(String progress) {
+        return HexFormat.of().formatHex(derive("locks " + progress).getEncoded(), 0, 16);
+    }
+
     SecretKey derive(String purpose) {
         try {
             byte[] info = ("ashlar backup 1 " + purpose).getBytes(StandardCharsets.US_ASCII);

@@ -1,19 +1,22 @@
 package io.ashlar.backup.store;
 
 import io.ashlar.common.Scheduler;
-import io.ashlar.common.crypt.Nonces;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsRequest;
 import software.amazon.awssdk.services.s3.model.ObjectLockMode;
 import software.amazon.awssdk.services.s3.model.ObjectLockRetentionMode;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
@@ -27,7 +30,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 final class ObjectLocks {
     private static final int STEPS = 4;
     private static final int THREADS = 8;
-    private static final int SAMPLES = 8;
+
     private static final String PROBE = "lock-probe";
 
     /** The server's time, since a wrong local clock could lock objects for years. */
@@ -44,7 +47,11 @@ final class ObjectLocks {
         stepSeconds = Math.max(1, seconds / STEPS);
     }
 
-    /** Half a step later, in case an extension lists the repository during the upload. */
+    Instant untilOfExtension() {
+        return until(0);
+    }
+
+    /** Half a step later, so that it rarely needs an extension when its backup ends. */
     Instant untilOfNewObject() {
         return until(stepSeconds / 2);
     }
@@ -87,11 +94,11 @@ final class ObjectLocks {
     }
 
     /**
-     * Throws unless the server refuses to delete a locked version. Some servers accept locks, and
-     * ignore them.
+     * Throws unless the server refuses to delete a locked version, and extends its lock. Some
+     * servers accept locks, and ignore them.
      */
     void checkEnforced() {
-        Instant until = now().plusSeconds(60);
+        Instant until = now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(60);
         String key = bucket.prefix() + PROBE;
         boolean isEnforced =
                 bucket.call(
@@ -142,61 +149,68 @@ final class ObjectLocks {
                     bucket.url() + " does not enforce Object Lock",
                     "use a bucket that was created with it, on a server that supports it");
         }
-    }
-
-    /**
-     * Extends the retention of all current objects. The marker object is updated last, so its
-     * retention date shows whether the previous pass completed.
-     */
-    void extend(Runnable onProgress) {
-        Instant until = until(0);
-        List<ObjectVersion> versions = originals();
-        Map<Boolean, List<ObjectVersion>> isMarker =
-                versions.stream()
-                        .collect(
-                                Collectors.partitioningBy(version ->
-                                        version.key()
-                                                .equals(bucket.prefix() + ObjectStore.MARKER)));
-        List<ObjectVersion> markers = isMarker.getOrDefault(true, List.of());
-        // An attacker could extend the marker alone, so a sample is checked too.
-        Stream<ObjectVersion> sample =
-                versions.isEmpty()
-                        ? Stream.empty()
-                        : Stream.generate(() -> versions.get(randomIndex(versions.size())))
-                                .limit(SAMPLES);
-        if (Stream.concat(markers.stream(), sample).allMatch(version -> isLocked(version, until))) {
-            return;
+        Instant later = until.plusSeconds(60);
+        List<ObjectVersion> probes = originals(new TreeSet<>(Set.of(key)));
+        probes.forEach(probe -> extend(probe, later));
+        if (probes.isEmpty() || !isLocked(probes.getFirst(), later)) {
+            throw StorageException.invalid(
+                    bucket.url() + " does not extend the lock of an object",
+                    "use a server that supports ListObjectVersions and PutObjectRetention");
         }
-        isMarker.getOrDefault(false, List.of()).stream()
-                .gather(Gatherers.mapConcurrent(THREADS, version -> extend(version, until)))
-                .forEach(_ -> onProgress.run());
-        markers.forEach(marker -> extend(marker, until));
+    }
+
+    /** See {@link ObjectStore#extendLocks}. */
+    void extend(Collection<String> names, Instant until, Runnable onProgress) {
+        Map<String, NavigableSet<String>> byDirectory = new TreeMap<>();
+        for (String name : names) {
+            String key = bucket.prefix() + name;
+            byDirectory.computeIfAbsent(directoryOf(key), _ -> new TreeSet<>()).add(key);
+        }
+        for (NavigableSet<String> keys : byDirectory.values()) {
+            originals(keys).stream()
+                    .gather(Gatherers.mapConcurrent(THREADS, version -> extend(version, until)))
+                    .forEach(_ -> onProgress.run());
+        }
+    }
+
+    private static String directoryOf(String key) {
+        return key.substring(0, key.lastIndexOf('/') + 1);
     }
 
     /**
-     * The oldest version of each object that exists. Objects are written once, so later ones are
-     * not the cluster's.
+     * The oldest version of each key, also of a hidden one. Objects are written once, so later
+     * versions are not the cluster's.
+     *
+     * @param keys of one directory
      */
-    private List<ObjectVersion> originals() {
-        Map<String, ObjectVersion> oldest = new LinkedHashMap<>();
-        bucket.listVersions(
-                "",
-                null,
-                page ->
-                        page.versions()
-                                .forEach(version -> {
-                                    if (Boolean.TRUE.equals(version.isLatest())
-                                            || oldest.containsKey(version.key())) {
-                                        oldest.put(
-                                                version.key(),
-                                                ObjectVersion.builder()
-                                                        .key(version.key())
-                                                        .versionId(version.versionId())
-                                                        .build());
-                                    }
-                                }));
-        oldest.remove(bucket.prefix() + PROBE);
-        return List.copyOf(oldest.values());
+    private List<ObjectVersion> originals(NavigableSet<String> keys) {
+        String first = keys.first();
+        ListObjectVersionsRequest.Builder request =
+                ListObjectVersionsRequest.builder().bucket(bucket.name());
+        if (keys.size() == 1) {
+            request.prefix(first);
+        } else {
+            // A listing begins after its marker.
+            request.prefix(directoryOf(first)).keyMarker(first.substring(0, first.length() - 1));
+        }
+        return bucket.call(
+                "list the locked versions of",
+                first,
+                () -> {
+                    Map<String, ObjectVersion> oldest = new LinkedHashMap<>();
+                    for (ObjectVersion version :
+                            bucket.client()
+                                    .listObjectVersionsPaginator(request.build())
+                                    .versions()) {
+                        if (version.key().compareTo(keys.last()) > 0) {
+                            break;
+                        }
+                        if (keys.contains(version.key())) {
+                            oldest.put(version.key(), version);
+                        }
+                    }
+                    return List.copyOf(oldest.values());
+                });
     }
 
     private boolean extend(ObjectVersion version, Instant until) {
@@ -249,9 +263,5 @@ final class ObjectLocks {
                         throw e;
                     }
                 });
-    }
-
-    private static int randomIndex(int size) {
-        return Math.floorMod(ByteBuffer.wrap(Nonces.system().next(Integer.BYTES)).getInt(), size);
     }
 }

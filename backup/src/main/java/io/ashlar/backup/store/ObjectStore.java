@@ -1,6 +1,9 @@
 package io.ashlar.backup.store;
 
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -51,11 +54,24 @@ public interface ObjectStore extends AutoCloseable {
     /** Removes a directory that holds only empty directories, if the store has directories. */
     default void deleteDirectory(String directory) {}
 
-    /** Throws unless the store enforces the object locks that it was opened with, if any. */
+    /**
+     * Throws unless the store enforces and extends the object locks that it was opened with, if
+     * any.
+     */
     default void checkLocks() {}
 
-    /** Keeps all objects locked for the store's period, if it has one. */
-    default void extendLocks(Runnable onProgress) {}
+    /** Until when objects must be locked now, to last for the store's period; empty without one. */
+    default Optional<Instant> lockDate() {
+        return Optional.empty();
+    }
+
+    /**
+     * Extends the locks of those of the objects that exist or have existed. Its requests grow with
+     * the range that the names cover in each directory.
+     *
+     * @param onProgress an exception of it ends the call
+     */
+    default void extendLocks(Collection<String> names, Instant until, Runnable onProgress) {}
 
     @Override
     void close();

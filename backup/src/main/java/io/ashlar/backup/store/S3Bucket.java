@@ -87,6 +87,10 @@ record S3Bucket(S3Client client, String name, String prefix, String url) {
                         new StorageException(
                                 StorageException.Kind.UNDELETABLE,
                                 answer + "; use credentials that may delete objects");
+                case String _ when verb.contains("lock") && code.equals("AccessDenied") ->
+                        StorageException.unavailable(
+                                answer,
+                                "allow the access key to list versions, and to get and put objects and their retentions");
                 default -> StorageException.unavailable(answer, remedy(e.statusCode(), code));
             };
         } catch (SdkException | UncheckedIOException e) {

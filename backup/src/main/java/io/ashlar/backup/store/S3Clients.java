@@ -29,6 +29,7 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
@@ -48,7 +49,8 @@ final class S3Clients {
     static S3Client create(
             StoreLocation location, LongConsumer pace, Map<String, String> environment) {
         var retries = AwsRetryStrategy.standardRetryStrategy().toBuilder().maxAttempts(ATTEMPTS);
-        // Many compatible servers reject the SDK's trailing checksums and chunked encoding.
+        // Many compatible servers reject the SDK's trailing checksums and chunked encoding,
+        // and demand Content-MD5 of a request that needs a checksum.
         S3ClientBuilder builder =
                 S3Client.builder()
                         .httpClient(new PacedClient(http(location, environment), pace))
@@ -58,6 +60,7 @@ final class S3Clients {
                                         : Region.of(location.region()))
                         .credentialsProvider(credentials(location))
                         .putAuthScheme(new UnsignedUploads())
+                        .addPlugin(LegacyMd5Plugin.create())
                         .defaultsMode(DefaultsMode.LEGACY)
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)

@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -220,9 +222,14 @@ final class S3Store implements ObjectStore {
     }
 
     @Override
-    public void extendLocks(Runnable onProgress) {
+    public Optional<Instant> lockDate() {
+        return Optional.ofNullable(locks).map(ObjectLocks::untilOfExtension);
+    }
+
+    @Override
+    public void extendLocks(Collection<String> names, Instant until, Runnable onProgress) {
         if (locks != null) {
-            locks.extend(onProgress);
+            locks.extend(names, until, onProgress);
         }
     }
 }

@@ -67,6 +67,7 @@ class S3ErrorsTest {
                             exchange.getRequestMethod().equals("HEAD")
                                     ? new byte[0]
                                     : response.body().getBytes(StandardCharsets.UTF_8);
+                    exchange.getResponseHeaders().add("x-amz-version-id", "v1");
                     exchange.sendResponseHeaders(
                             response.status(), body.length == 0 ? -1 : body.length);
                     exchange.getResponseBody().write(body);
@@ -296,6 +297,74 @@ class S3ErrorsTest {
                 StoreLocation.Options.NONE,
                 Map.of("HTTP_PROXY", address(), "NO_PROXY", noProxy));
         assertThat(requests.getLast()).startsWith(isDirect ? "/bucket" : "http://");
+    }
+
+    /** The answers to {@link ObjectStore#checkLocks}, up to the extension. */
+    private ObjectStore lockingStore() {
+        responses.addAll(
+                List.of(
+                        page(null, null),
+                        new Response(200, ""),
+                        Response.error(403, "AccessDenied"),
+                        new Response(
+                                200,
+                                "<ListVersionsResult><Version><Key>rack/lock-probe</Key><VersionId>v1</VersionId></Version></ListVersionsResult>")));
+        return new StoreLocation(
+                        "s3://bucket/rack",
+                        "http://" + address(),
+                        "",
+                        "id",
+                        Secret.of(SECRET),
+                        "",
+                        new StoreLocation.Options(Secret.of(""), false, false, 3600, 0))
+                .open(_ -> {}, Map.of());
+    }
+
+    private static Response retention(String until) {
+        return new Response(
+                200,
+                "<Retention><Mode>COMPLIANCE</Mode><RetainUntilDate>"
+                        + until
+                        + "</RetainUntilDate></Retention>");
+    }
+
+    @Test
+    void theCheckOfLocksTriesAnExtensionWithItsMd5() {
+        try (ObjectStore locking = lockingStore()) {
+            responses.addAll(List.of(new Response(200, ""), retention("2999-01-01T00:00:00Z")));
+            locking.checkLocks();
+        }
+
+        assertThat(requests)
+                .filteredOn(request -> request.contains("<Retention"))
+                .singleElement()
+                .satisfies(request -> {
+                    String[] parts = request.split(" ", 3);
+                    byte[] body = parts[2].getBytes(StandardCharsets.UTF_8);
+                    assertThat(parts[1]).isEqualTo(S3Store.md5(body, body.length));
+                });
+    }
+
+    @Test
+    void credentialsThatMayNotExtendLocksAreRefused() {
+        try (ObjectStore locking = lockingStore()) {
+            responses.addAll(
+                    List.of(
+                            Response.error(403, "AccessDenied"),
+                            retention("2001-01-01T00:00:00Z")));
+
+            assertThatThrownBy(locking::checkLocks)
+                    .hasMessageContainingAll("extend the lock", "retentions");
+        }
+    }
+
+    @Test
+    void aServerThatIgnoresAnExtensionIsRefused() {
+        try (ObjectStore locking = lockingStore()) {
+            responses.addAll(List.of(new Response(200, ""), retention("2001-01-01T00:00:00Z")));
+
+            assertThatThrownBy(locking::checkLocks).hasMessageContaining("does not extend");
+        }
     }
 
     @Test

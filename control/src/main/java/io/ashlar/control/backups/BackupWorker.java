@@ -325,7 +325,7 @@ final class BackupWorker implements Runnable {
                 (pruned != null ? pruned : Inventory.of(series, newest.manifest()))
                         .checked(Set.of());
         repository.catalog().completeIndex(INDEX_PATIENCE);
-        repository.extendLocks(assignment::policy);
+        repository.extendLocks(series.id(), assignment::policy);
         assignment.update(next -> {
             end(next);
             Findings.record(next, inventory);

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A running {@code bin/s3-server} or {@code bin/radosgw}. */
+/** A running {@code bin/s3-server}, {@code bin/radosgw} or {@code bin/minio}. */
 final class S3Server implements AutoCloseable {
     static final String KEY_ID = "writer";
     static final String SECRET = "a-secret-that-no-log-may-show";
