@@ -2274,7 +2274,7 @@ paths:
       tags: [access]
       summary: Set the OpenID Connect provider, and the roles of its groups.
       description: >-
-        The node reads the provider's configuration first. Needs format version 3.
+        The node reads the provider's configuration first. Needs format version 3, and 4 for scopes or a client secret.
       x-ashlar-audit: set up single sign-on with {issuer}
       x-ashlar-role: admin
       x-ashlar-verbs: [sso set]
@@ -2323,7 +2323,7 @@ paths:
       summary: Complete a sign-in, and get an API token.
       description: >-
         In the device flow it fails with `authorization_pending` or `slow_down` until the person has signed
-        in.
+        in. After `sso_unavailable` it can be repeated too.
       x-ashlar-audit: signed in
       x-ashlar-role: anyone
       security: []
@@ -3446,6 +3446,7 @@ components:
         repositories: {type: [integer, 'null'], description: Backup repositories whose secrets it encrypts}
         peers: {type: [integer, 'null'], description: Mirror peers whose tokens it encrypts}
         channels: {type: [integer, 'null'], description: Notification channels whose settings it encrypts}
+        providers: {type: [integer, 'null'], description: 1 if it encrypts the client secret of single sign-on}
     Token:
       type: object
       required: [name, role, created]
@@ -4728,14 +4729,18 @@ components:
         isOn: {type: boolean}
     SsoSettings:
       type: object
+      x-ashlar-secret: true
       additionalProperties: false
       properties:
         issuer: {type: [string, 'null'], description: 'The URL of the provider'}
-        clientId: {type: [string, 'null'], description: 'Of a public client'}
+        clientId: {type: [string, 'null'], description: 'As registered with the provider'}
         caCertificates: {type: [string, 'null'], description: 'In PEM format; the CAs that each node trusts if absent'}
-        groupsClaim: {type: [string, 'null'], description: 'The claim of the ID token that lists groups; groups if absent'}
+        groupsClaim: {type: [string, 'null'], description: 'The claim that lists groups, in the ID token or the user information; groups if absent'}
         sessionSeconds: {type: [integer, 'null'], format: int64, description: '12 hours if absent'}
         grants: {type: [array, 'null'], items: {$ref: '#/components/schemas/SsoGrant'}}
+        scopes: {type: [array, 'null'], items: {type: string}, description: 'Besides openid. If absent, those of profile, email and the groups claim that the provider has'}
+        clientSecret: {type: [string, 'null'], description: 'Absent for a public client. It needs a cluster key, and is never returned'}
+        hasClientSecret: {type: [boolean, 'null'], description: 'In a request without clientSecret, true keeps the secret of the same issuer and client'}
     SsoGrant:
       type: object
       additionalProperties: false

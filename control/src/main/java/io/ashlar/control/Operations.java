@@ -178,7 +178,7 @@ public final class Operations {
         joinTokens = new JoinTokenOperations(control, self, peers, security, issued);
         joins = new JoinOperations(control, local, security, issued);
         witnessCertificates = new WitnessCertificates(control, security);
-        sso = new SsoOperations(control, self, security);
+        sso = new SsoOperations(control, self, security, keys, local::keys);
         locks = new LockOperations(control, self, security.isPresent());
         projects = new ProjectOperations(control);
 

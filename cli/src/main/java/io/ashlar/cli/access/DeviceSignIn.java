@@ -6,12 +6,17 @@ import io.ashlar.cli.common.CliException;
 import io.ashlar.common.PrintableText;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The OAuth device flow: the person signs in with a browser on any machine. */
 public final class DeviceSignIn {
     /** RFC 8628, section 3.5. */
     private static final long SLOW_DOWN_SECONDS = 5;
+
+    /** After any other failure the sign-in may still succeed. */
+    private static final List<String> REFUSALS =
+            List.of("unauthenticated", "forbidden", "invalid", "not_found");
 
     private DeviceSignIn() {}
 
@@ -31,6 +36,7 @@ public final class DeviceSignIn {
         var request =
                 new Schemas.CompleteSso(begun.deviceSecret(), null, null, null, null, project);
         long interval = Math.max(1, begun.intervalSeconds());
+        String reported = "";
         for (long waited = 0; waited < begun.expiresSeconds(); waited += interval) {
             sleep(interval);
             try {
@@ -38,8 +44,12 @@ public final class DeviceSignIn {
             } catch (CliException e) {
                 if (e.hasApiCode("slow_down")) {
                     interval += SLOW_DOWN_SECONDS;
-                } else if (!e.hasApiCode("authorization_pending")) {
+                } else if (REFUSALS.stream().anyMatch(e::hasApiCode)) {
                     throw e;
+                } else if (!e.hasApiCode("authorization_pending")
+                        && !reported.equals(e.getMessage())) {
+                    reported = String.valueOf(e.getMessage());
+                    out.printf("still trying: %s%n", PrintableText.escape(reported)).flush();
                 }
             }
         }

@@ -3,6 +3,7 @@ package io.ashlar.cli.access;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.common.SecretFile;
 import io.ashlar.cli.common.TextFile;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.PrintableText;
@@ -28,7 +29,7 @@ public final class SsoCommand {
             name = "set",
             description = {
                 "Set the provider, and the roles of its groups. Replaces all settings.",
-                "Register a public client with the code flow, the device flow, and each console's URL as a redirect URI."
+                "Register a client with the code flow, the device flow, and each console's URL as a redirect URI."
             })
     void set(
             @Mixin Connection connection,
@@ -49,9 +50,20 @@ public final class SsoCommand {
             @Option(
                             names = "--groups-claim",
                             paramLabel = "NAME",
-                            description =
-                                    "The claim of the ID token that lists groups; default: groups.")
+                            description = "The claim that lists groups; default: groups.")
                     @Nullable String claim,
+            @Option(
+                            names = "--scope",
+                            paramLabel = "NAME",
+                            description =
+                                    "A scope to request besides openid; may be repeated. Default: those of profile, email and the groups claim that the provider has.")
+                    @Nullable List<String> scopes,
+            @Option(
+                            names = "--client-secret-file",
+                            paramLabel = "FILE",
+                            description =
+                                    "The client's secret, or - for standard input; default: a public client.")
+                    @Nullable String secretFile,
             @Option(
                             names = "--session",
                             paramLabel = "TIME",
@@ -70,7 +82,10 @@ public final class SsoCommand {
                         caFile == null ? null : TextFile.read(caFile),
                         claim,
                         connection.optionalSeconds(session),
-                        groups.stream().map(group -> grant(connection, group)).toList());
+                        groups.stream().map(group -> grant(connection, group)).toList(),
+                        scopes,
+                        secretFile == null ? null : SecretFile.text(secretFile),
+                        null);
         print(connection, connection.client().change("PUT", PATH, request));
     }
 
@@ -115,7 +130,17 @@ public final class SsoCommand {
                                         "provider "
                                                 + settings.issuer()
                                                 + ", client "
-                                                + settings.clientId())
+                                                + settings.clientId()
+                                                + (Boolean.TRUE.equals(settings.hasClientSecret())
+                                                        ? " with a secret"
+                                                        : "")
+                                                + ", groups claim "
+                                                + settings.groupsClaim()
+                                                + (settings.scopes() == null
+                                                        ? ""
+                                                        : ", scopes "
+                                                                + String.join(
+                                                                        " ", settings.scopes())))
                                 + "\n\n"
                                 + table.render());
     }

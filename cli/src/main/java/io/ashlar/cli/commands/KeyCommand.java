@@ -84,7 +84,15 @@ public final class KeyCommand {
 
     private static String keys(List<Schemas.Key> keys) {
         Table table =
-                new Table("KEY", "NODES", "VOLUMES", "HOSTS", "REPOSITORIES", "PEERS", "CHANNELS");
+                new Table(
+                        "KEY",
+                        "NODES",
+                        "VOLUMES",
+                        "HOSTS",
+                        "REPOSITORIES",
+                        "PEERS",
+                        "CHANNELS",
+                        "SSO");
         for (Schemas.Key key : keys) {
             table.row(
                     key.id(),
@@ -93,7 +101,8 @@ public final class KeyCommand {
                     key.hosts(),
                     Objects.requireNonNullElse(key.repositories(), 0),
                     Objects.requireNonNullElse(key.peers(), 0),
-                    Objects.requireNonNullElse(key.channels(), 0));
+                    Objects.requireNonNullElse(key.channels(), 0),
+                    Objects.requireNonNullElse(key.providers(), 0));
         }
         return table.render();
     }

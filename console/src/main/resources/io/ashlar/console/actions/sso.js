@@ -32,7 +32,14 @@ export async function editSso(isOn) {
     title: "Set the OpenID Connect provider",
     content: [
       textField("Issuer", "issuer", { value: settings.issuer, hint: "The provider's URL." }),
-      textField("Client id", "clientId", { value: settings.clientId, hint: "Of a public client." }),
+      sideBySide(
+        textField("Client id", "clientId", { value: settings.clientId }),
+        textField("Client secret", "clientSecret", {
+          isOptional: true,
+          isSecret: true,
+          hint: settings.hasClientSecret ? "Empty keeps this client's secret." : "Empty for a public client.",
+        }),
+      ),
       linesField("Grants", "grants", {
         value: grants.join("\n"),
         hint: "One per line: GROUP=ROLE, or GROUP=ROLE:PROJECT.",
@@ -41,6 +48,11 @@ export async function editSso(isOn) {
         textField("Groups claim", "claim", { value: settings.groupsClaim ?? "groups" }),
         textField("Session length", "session", { value: duration(settings.sessionSeconds ?? 43_200) }),
       ),
+      textField("Scopes", "scopes", {
+        value: settings.scopes?.join(" "),
+        isOptional: true,
+        hint: "Besides openid, separated by spaces. Empty for the usual ones.",
+      }),
       authoritiesField(settings.caCertificates),
     ],
     submit: "Save",
@@ -54,6 +66,9 @@ export async function editSso(isOn) {
         groupsClaim: values.claim,
         sessionSeconds: parseSeconds(values.session),
         caCertificates: values.authorities || undefined,
+        scopes: values.scopes ? values.scopes.split(/\s+/) : undefined,
+        clientSecret: values.clientSecret || undefined,
+        hasClientSecret: (settings.hasClientSecret && values.clientId === settings.clientId) || undefined,
       }),
     }),
     confirmation: () => "Saved the provider.",

@@ -36,7 +36,8 @@ export async function complete() {
   }
   const codeSecret = query.get("code");
   if (!codeSecret) {
-    throw new ApiError("forbidden", `the provider has refused: ${query.get("error")}`, "sign in again");
+    const reason = [query.get("error"), query.get("error_description")].filter(Boolean).join(": ");
+    throw new ApiError("forbidden", `the provider has refused: ${reason}`, "sign in again");
   }
   const { nonce, verifierSecret } = attempt;
   const body = /** @satisfies {CompleteSso} */ ({ codeSecret, verifierSecret, nonce, redirectUri });

@@ -20,6 +20,8 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalKeys;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.ProjectContext;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.SsoSettings;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -80,6 +82,7 @@ public final class KeyOperations {
                 .channels()
                 .values()
                 .forEach(channel -> ids.add(channel.settings().key().toString()));
+        state.access().clientSecret().ifPresent(secret -> ids.add(secret.key().toString()));
         answers.values().forEach(answer -> ids.addAll(ids(answer)));
         // This node's keys come last, in the order of its file.
         List<String> own = local.keys().keys().ids().stream().map(KeyId::toString).toList();
@@ -117,6 +120,13 @@ public final class KeyOperations {
                 (int)
                         state.administration().channels().values().stream()
                                 .filter(channel -> channel.settings().key().toString().equals(id))
+                                .count(),
+                (int)
+                        state
+                                .access()
+                                .clientSecret()
+                                .filter(secret -> secret.key().toString().equals(id))
+                                .stream()
                                 .count());
     }
 
@@ -263,7 +273,8 @@ public final class KeyOperations {
             int resealed =
                     rotateRepositories(control.current(), own.keys(), newest)
                             + rotatePeers(control.current(), own.keys(), newest)
-                            + rotateChannels(control.current(), own.keys(), newest);
+                            + rotateChannels(control.current(), own.keys(), newest)
+                            + rotateClientSecret(control.current(), own.keys(), newest);
             if (volumes + hosts == before && resealed == 0) {
                 break;
             }
@@ -360,6 +371,21 @@ public final class KeyOperations {
         return found;
     }
 
+    /** Returns 1 if the client secret of single sign-on had another key. */
+    private int rotateClientSecret(ControlState state, ClusterKeys keys, KeyId newest) {
+        Sealed old = state.access().clientSecret().orElse(null);
+        if (old == null || old.key().equals(newest)) {
+            return 0;
+        }
+        byte[] secret =
+                keys.open(SsoSettings.SECRET_PURPOSE, old)
+                        .orElseThrow(() -> unreadable("the client secret", Optional.of(old.key())));
+        submit(
+                new AccessCommand.ResealClientSecret(
+                        old, keys.seal(SsoSettings.SECRET_PURPOSE, secret)));
+        return 1;
+    }
+
     private int rotateHosts(ControlState state, ClusterKeys keys, KeyId newest) {
         int changed = 0;
         for (HostRecord host : state.hosts().values()) {
@@ -397,7 +423,7 @@ public final class KeyOperations {
         return submit(new HostCommand.SetNvmeKeys(host.name(), host.nvme(), sealed));
     }
 
-    private static ControlException unreadable(String what, Optional<KeyId> key) {
+    static ControlException unreadable(String what, Optional<KeyId> key) {
         return ControlException.conflict(
                 "key_missing",
                 what

@@ -1,106 +1,81 @@
 package io.ashlar.control.access;
 
-import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
-import com.nimbusds.jose.proc.BadJOSEException;
-import com.nimbusds.jose.proc.JWSVerificationKeySelector;
-import com.nimbusds.jose.proc.SecurityContext;
-import com.nimbusds.jwt.JWT;
-import com.nimbusds.oauth2.sdk.AuthorizationGrant;
-import com.nimbusds.oauth2.sdk.ErrorObject;
+import com.nimbusds.jose.util.JSONObjectUtils;
+import com.nimbusds.oauth2.sdk.GrantType;
 import com.nimbusds.oauth2.sdk.ParseException;
 import com.nimbusds.oauth2.sdk.ResponseType;
 import com.nimbusds.oauth2.sdk.Scope;
-import com.nimbusds.oauth2.sdk.TokenRequest;
-import com.nimbusds.oauth2.sdk.TokenResponse;
-import com.nimbusds.oauth2.sdk.device.DeviceAuthorizationRequest;
-import com.nimbusds.oauth2.sdk.device.DeviceAuthorizationResponse;
-import com.nimbusds.oauth2.sdk.device.DeviceAuthorizationSuccessResponse;
+import com.nimbusds.oauth2.sdk.auth.ClientAuthenticationMethod;
+import com.nimbusds.oauth2.sdk.auth.ClientSecretBasic;
+import com.nimbusds.oauth2.sdk.auth.Secret;
 import com.nimbusds.oauth2.sdk.http.HTTPRequest;
-import com.nimbusds.oauth2.sdk.http.HTTPResponse;
 import com.nimbusds.oauth2.sdk.id.ClientID;
 import com.nimbusds.oauth2.sdk.id.State;
+import com.nimbusds.oauth2.sdk.pkce.CodeChallenge;
 import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
 import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
+import com.nimbusds.oauth2.sdk.util.URLUtils;
 import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import com.nimbusds.openid.connect.sdk.Nonce;
-import com.nimbusds.openid.connect.sdk.OIDCTokenResponse;
-import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
-import com.nimbusds.openid.connect.sdk.claims.IDTokenClaimsSet;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
-import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
-import io.ashlar.common.crypt.TrustedCas;
-import io.ashlar.control.core.ChangeRequest;
+import io.ashlar.api.Schemas;
+import io.ashlar.common.WallClock;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.metadata.access.SsoSettings;
-import io.ashlar.metadata.model.Names;
-import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.util.Collection;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Requests to an OpenID Connect provider, as a public client. Calls block, and throw {@link
- * ControlException}.
- */
+/** The flows of an OpenID Connect provider. Calls block, and throw {@link ControlException}. */
 final class OidcProvider {
-    private static final int TIMEOUT_MILLIS = 5_000;
 
-    record Person(String name, Set<String> groups) {}
+    /** A device code together with its PKCE verifier, so that a client need not know of PKCE. */
+    private static final Pattern WITH_VERIFIER = Pattern.compile("pkce ([\\w-]{43,128}) (.+)");
+
+    private static final long INTERVAL_SECONDS_DEFAULT = 5;
 
     private final SsoSettings settings;
-    private final ClientID client;
-    private final SSLSocketFactory sockets;
+    private final Optional<String> clientSecret;
+    private final ProviderConnection connection;
     private final OIDCProviderMetadata metadata;
 
     /** Reads the provider's configuration. */
-    OidcProvider(SsoSettings settings) {
+    OidcProvider(SsoSettings settings, Optional<String> clientSecret) {
         this.settings = settings;
-        client = new ClientID(settings.clientId());
-        sockets = sockets(settings.caCertificates());
+        this.clientSecret = clientSecret;
+        connection = new ProviderConnection(settings);
         try {
             URI discovery =
                     new URI(
                             settings.issuer().replaceFirst("/$", "")
                                     + "/.well-known/openid-configuration");
-            metadata = OIDCProviderMetadata.parse(get(discovery));
+            metadata =
+                    OIDCProviderMetadata.parse(
+                            JSONObjectUtils.toJSONString(connection.get(discovery)));
         } catch (URISyntaxException | ParseException e) {
-            throw unusable(e);
+            throw connection.unusable(e.getMessage());
         }
         if (!metadata.getIssuer().getValue().equals(settings.issuer())) {
             throw ControlException.invalid(
-                    "the provider names itself " + Names.quoted(metadata.getIssuer().getValue()),
+                    "the provider names itself "
+                            + ProviderConnection.printable(metadata.getIssuer().getValue()),
                     "give exactly that as the issuer");
-        }
-    }
-
-    private static SSLSocketFactory sockets(String caCertificates) {
-        try {
-            return (caCertificates.isEmpty()
-                            ? TrustedCas.ofSystem(System.getenv())
-                            : TrustedCas.of(caCertificates.getBytes(StandardCharsets.UTF_8)))
-                    .getSocketFactory();
-        } catch (GeneralSecurityException | IOException e) {
-            throw ControlException.invalid(
-                    "the provider's CA cannot be read: " + e.getMessage(),
-                    "give its certificate in PEM format");
         }
     }
 
     /** Where a browser signs in. */
     URI authorization(URI redirect, State state, Nonce nonce, CodeVerifier verifier) {
-        return new AuthenticationRequest.Builder(ResponseType.CODE, scope(), client, redirect)
-                .endpointURI(secure(metadata.getAuthorizationEndpointURI()))
+        return new AuthenticationRequest.Builder(
+                        ResponseType.CODE, scope(), new ClientID(settings.clientId()), redirect)
+                .endpointURI(ProviderConnection.secure(metadata.getAuthorizationEndpointURI()))
                 .state(state)
                 .nonce(nonce)
                 .codeChallenge(verifier, CodeChallengeMethod.S256)
@@ -112,155 +87,133 @@ final class OidcProvider {
     private Scope scope() {
         Scope scope = new Scope("openid");
         Scope known = metadata.getScopes();
-        Stream.of("profile", "email", settings.groupsClaim())
-                .filter(name -> known != null && known.contains(name))
-                .forEach(scope::add);
+        if (settings.scopes().isEmpty() && known != null) {
+            Stream.of("profile", "email", settings.groupsClaim())
+                    .filter(known::contains)
+                    .forEach(scope::add);
+        }
+        settings.scopes().forEach(scope::add);
         return scope;
     }
 
-    DeviceAuthorizationSuccessResponse authorizeDevice() {
+    /** RFC 8628. It has no PKCE, so only a provider that refuses a request without gets that. */
+    Schemas.SsoDevice authorizeDevice() {
         URI endpoint = metadata.getDeviceAuthorizationEndpointURI();
         if (endpoint == null) {
             throw ControlException.conflict(
-                    "sso_unavailable",
+                    ProviderConnection.UNAVAILABLE,
                     "the provider offers no device flow",
                     "turn it on for this client, or log in with a token");
         }
-        try {
-            DeviceAuthorizationResponse response =
-                    DeviceAuthorizationResponse.parse(
-                            send(
-                                    new DeviceAuthorizationRequest(endpoint, client, scope())
-                                            .toHTTPRequest()));
-            if (!response.indicatesSuccess()) {
-                throw refusal(response.toErrorResponse().getErrorObject());
-            }
-            return response.toSuccessResponse();
-        } catch (ParseException e) {
-            throw unusable(e);
+        Map<String, String> form = new HashMap<>(Map.of("scope", scope().toString()));
+        ProviderConnection.Answer answer = post(endpoint, form);
+        String prefix = "";
+        if (answer.error().equals("invalid_request")) {
+            var verifier = new CodeVerifier();
+            form.put(
+                    "code_challenge",
+                    CodeChallenge.compute(CodeChallengeMethod.S256, verifier).getValue());
+            form.put("code_challenge_method", CodeChallengeMethod.S256.getValue());
+            answer = post(endpoint, form);
+            prefix = "pkce " + verifier.getValue() + " ";
         }
+        Map<String, Object> json = accepted(answer);
+        return new Schemas.SsoDevice(
+                prefix + text(json, "device_code"),
+                text(json, "user_code"),
+                text(json, "verification_uri_complete", "verification_url", "verification_uri"),
+                json.containsKey("interval") ? seconds(json, "interval") : INTERVAL_SECONDS_DEFAULT,
+                seconds(json, "expires_in"));
+    }
+
+    /** The first of these fields that is present. */
+    private String text(Map<String, Object> json, String... names) {
+        return Stream.of(names)
+                .flatMap(name -> Stream.ofNullable(json.get(name)))
+                .map(String::valueOf)
+                .findFirst()
+                .orElseThrow(
+                        () -> connection.unusable("its response lacks " + names[names.length - 1]));
+    }
+
+    private long seconds(Map<String, Object> json, String name) {
+        String text = text(json, name);
+        if (!text.matches("\\d{1,9}")) {
+            throw connection.unusable("its " + name + " is " + text);
+        }
+        return Long.parseLong(text);
     }
 
     /**
-     * Exchanges a code for an ID token, and validates that.
-     *
-     * @param nonce null in the device flow
+     * @param deviceSecret from {@link #authorizeDevice}
      */
-    Person redeem(AuthorizationGrant grant, @Nullable Nonce nonce) {
-        try {
-            TokenResponse response =
-                    OIDCTokenResponseParser.parse(
-                            send(
-                                    new TokenRequest.Builder(
-                                                    secure(metadata.getTokenEndpointURI()),
-                                                    client,
-                                                    grant)
-                                            .build()
-                                            .toHTTPRequest()));
-            if (!(response instanceof OIDCTokenResponse tokens)) {
-                throw refusal(response.toErrorResponse().getErrorObject());
+    Person redeemDevice(String deviceSecret, WallClock clock) {
+        Map<String, String> form = new HashMap<>();
+        form.put("grant_type", GrantType.DEVICE_CODE.getValue());
+        Matcher parts = WITH_VERIFIER.matcher(deviceSecret);
+        if (parts.matches()) {
+            form.put("code_verifier", parts.group(1));
+        }
+        form.put("device_code", parts.matches() ? parts.group(2) : deviceSecret);
+        return redeem(form, null, clock);
+    }
+
+    Person redeemCode(
+            String code, String redirectUri, CodeVerifier verifier, Nonce nonce, WallClock clock) {
+        return redeem(
+                Map.of(
+                        "grant_type",
+                        GrantType.AUTHORIZATION_CODE.getValue(),
+                        "code",
+                        code,
+                        "redirect_uri",
+                        redirectUri,
+                        "code_verifier",
+                        verifier.getValue()),
+                nonce,
+                clock);
+    }
+
+    private Person redeem(Map<String, String> form, @Nullable Nonce nonce, WallClock clock) {
+        // The keys come first, since a code works only once.
+        var reader = new PersonReader(settings, connection, metadata);
+        return reader.read(
+                accepted(post(metadata.getTokenEndpointURI(), form)), nonce, clock.millis());
+    }
+
+    /** Sends a form as this client; RFC 6749, section 2.3.1. */
+    private ProviderConnection.Answer post(@Nullable URI endpoint, Map<String, String> fields) {
+        HTTPRequest request = ProviderConnection.request(HTTPRequest.Method.POST, endpoint);
+        Map<String, List<String>> form = new TreeMap<>();
+        fields.forEach((name, value) -> form.put(name, List.of(value)));
+        form.put("client_id", List.of(settings.clientId()));
+        List<ClientAuthenticationMethod> methods = metadata.getTokenEndpointAuthMethods();
+        clientSecret.ifPresent(secret -> {
+            if (methods != null
+                    && methods.contains(ClientAuthenticationMethod.CLIENT_SECRET_POST)) {
+                form.put("client_secret", List.of(secret));
+            } else {
+                new ClientSecretBasic(new ClientID(settings.clientId()), new Secret(secret))
+                        .applyTo(request);
             }
-            return person(validate(tokens.getOIDCTokens().getIDToken(), nonce));
-        } catch (ParseException | java.text.ParseException e) {
-            throw unusable(e);
+        });
+        request.setHeader("Content-Type", "application/x-www-form-urlencoded");
+        request.setBody(URLUtils.serializeParameters(form));
+        return connection.send(request);
+    }
+
+    private Map<String, Object> accepted(ProviderConnection.Answer answer) {
+        if (answer.isSuccess()) {
+            return answer.json();
         }
-    }
-
-    /** Accepts only the provider's public keys: never a shared secret, and never no signature. */
-    private IDTokenClaimsSet validate(@Nullable JWT token, @Nullable Nonce nonce)
-            throws ParseException, java.text.ParseException {
-        if (token == null) {
-            throw invalidToken("there is none");
+        if (answer.error().matches("authorization_pending|slow_down")) {
+            throw ControlException.conflict(
+                    answer.error(), "the sign-in is not complete yet", "wait, and ask again");
         }
-        var keys =
-                new JWSVerificationKeySelector<SecurityContext>(
-                        JWSAlgorithm.Family.SIGNATURE,
-                        new ImmutableJWKSet<>(JWKSet.parse(get(metadata.getJWKSetURI()))));
-        try {
-            return new IDTokenValidator(metadata.getIssuer(), client, keys, null)
-                    .validate(token, nonce);
-        } catch (BadJOSEException | JOSEException e) {
-            throw invalidToken(String.valueOf(e.getMessage()));
-        }
-    }
-
-    /** People can choose an e-mail address that is not theirs, unless it is verified. */
-    private Person person(IDTokenClaimsSet claims) {
-        String email =
-                Boolean.TRUE.equals(claims.getBooleanClaim("email_verified"))
-                        ? claims.getStringClaim("email")
-                        : null;
-        String name =
-                Stream.of(
-                                email,
-                                claims.getStringClaim("preferred_username"),
-                                claims.getSubject().getValue())
-                        .filter(text -> text != null && !text.isBlank())
-                        .findFirst()
-                        .orElseThrow();
-        Object groups = claims.getClaim(settings.groupsClaim());
-        Stream<?> all =
-                groups instanceof Collection<?> list ? list.stream() : Stream.ofNullable(groups);
-        return new Person(name, all.map(String::valueOf).collect(Collectors.toSet()));
-    }
-
-    private String get(URI uri) throws ParseException {
-        HTTPResponse response = send(new HTTPRequest(HTTPRequest.Method.GET, secure(uri)));
-        response.ensureStatusCode(HTTPResponse.SC_OK);
-        return Objects.requireNonNullElse(response.getBody(), "");
-    }
-
-    private HTTPResponse send(HTTPRequest request) {
-        secure(request.getURI());
-        request.setConnectTimeout(TIMEOUT_MILLIS);
-        request.setReadTimeout(TIMEOUT_MILLIS);
-        request.setFollowRedirects(false);
-        request.setSSLSocketFactory(sockets);
-        try {
-            return request.send();
-        } catch (IOException e) {
-            throw unusable(e);
-        }
-    }
-
-    private static URI secure(@Nullable URI uri) {
-        if (uri == null
-                || uri.getHost() == null
-                || !("https".equals(uri.getScheme())
-                        || ("http".equals(uri.getScheme())
-                                && uri.getHost().matches("localhost|127(\\.[0-9]+){3}")))) {
-            throw ControlException.invalid(
-                    "the provider's address "
-                            + Names.quoted(String.valueOf(uri))
-                            + " does not use HTTPS",
-                    "give an issuer that begins with https://");
-        }
-        return uri;
-    }
-
-    private ControlException unusable(Exception e) {
-        return ControlException.conflict(
-                "sso_unavailable",
-                "the provider "
-                        + settings.issuer()
-                        + " cannot be used: "
-                        + ChangeRequest.printable(String.valueOf(e.getMessage()), 200),
-                "check the provider, the network and the CA certificate, or use a token");
-    }
-
-    private static ControlException invalidToken(String reason) {
-        return ControlException.unauthenticated(
-                "the provider's ID token is invalid: " + ChangeRequest.printable(reason, 200),
-                "check the clocks and the client's settings, and sign in again");
-    }
-
-    private static ControlException refusal(ErrorObject error) {
-        String code = String.valueOf(error.getCode());
-        return code.equals("authorization_pending") || code.equals("slow_down")
-                ? ControlException.conflict(
-                        code, "the sign-in is not complete yet", "wait, and ask again")
+        throw answer.isOutage()
+                ? connection.unusable(answer.problem())
                 : ControlException.unauthenticated(
-                        "the provider has refused: " + Names.quoted(code),
-                        "sign in again, or check that the client is public and allows this flow");
+                        "the provider has refused: " + answer.problem(),
+                        "sign in again, or check the client's secret and scopes, and that it allows this flow");
     }
 }

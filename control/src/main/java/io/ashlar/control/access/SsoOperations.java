@@ -1,18 +1,17 @@
 package io.ashlar.control.access;
 
-import com.nimbusds.oauth2.sdk.AuthorizationCode;
-import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
-import com.nimbusds.oauth2.sdk.device.DeviceCode;
-import com.nimbusds.oauth2.sdk.device.DeviceCodeGrant;
 import com.nimbusds.oauth2.sdk.id.State;
 import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
 import com.nimbusds.openid.connect.sdk.Nonce;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.Sealed;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.LocalKeys;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.ApiToken;
 import io.ashlar.metadata.access.Role;
@@ -21,12 +20,14 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.security.Secrets;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,14 +38,25 @@ public final class SsoOperations {
     /** Anyone may begin a sign-in, and a provider may hang. */
     private static final int CALLS_MAX = 8;
 
+    private static final int SECRET_MAX = 512;
+
     private static final long SESSION_SECONDS_DEFAULT = Duration.ofHours(12).toSeconds();
 
     private final ControlAccess control;
     private final Optional<ApiSecurity> security;
+    private final KeyOperations keys;
+    private final Supplier<LocalKeys> localKeys;
     private final SsoSessions sessions;
     private final Semaphore calls = new Semaphore(CALLS_MAX);
 
-    public SsoOperations(ControlAccess control, NodeId self, Optional<ApiSecurity> security) {
+    public SsoOperations(
+            ControlAccess control,
+            NodeId self,
+            Optional<ApiSecurity> security,
+            KeyOperations keys,
+            Supplier<LocalKeys> localKeys) {
+        this.keys = keys;
+        this.localKeys = localKeys;
         this.control = control;
         this.security = security;
         sessions = new SsoSessions(control, self);
@@ -68,7 +80,10 @@ public final class SsoOperations {
                                         grant.group(),
                                         grant.role().label(),
                                         grant.project().isEmpty() ? null : grant.project()))
-                        .toList());
+                        .toList(),
+                settings.scopes().isEmpty() ? null : settings.scopes(),
+                null,
+                settings.clientSecret().isPresent() ? true : null);
     }
 
     private static SsoSettings settings(ControlState state) {
@@ -96,12 +111,60 @@ public final class SsoOperations {
                         Objects.requireNonNullElse(request.grants(), List.<Schemas.SsoGrant>of())
                                 .stream()
                                 .map(SsoOperations::grant)
-                                .toList());
+                                .toList(),
+                        Objects.requireNonNullElse(request.scopes(), List.<String>of()).stream()
+                                .map(scope -> Objects.requireNonNullElse(scope, ""))
+                                .toList(),
+                        clientSecret(request));
         Command command = new AccessCommand.SetSso(Optional.of(settings));
         control.check(command);
         call(settings, provider -> provider);
         control.submit(command);
         return show();
+    }
+
+    /** A secret that is kept must not go to another provider. */
+    private Optional<Sealed> clientSecret(Schemas.SsoSettings request) {
+        String secret = request.clientSecret();
+        if (secret != null) {
+            if (!secret.matches("[ -~]{1," + SECRET_MAX + "}")) {
+                throw ControlException.invalid(
+                        "the client secret is invalid",
+                        "give 1 to " + SECRET_MAX + " printable ASCII characters");
+            }
+            return Optional.of(
+                    keys.shared()
+                            .seal(
+                                    SsoSettings.SECRET_PURPOSE,
+                                    secret.getBytes(StandardCharsets.US_ASCII)));
+        }
+        if (!Boolean.TRUE.equals(request.hasClientSecret())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                control.current()
+                        .access()
+                        .sso()
+                        .filter(former ->
+                                former.issuer().equals(request.issuer())
+                                        && former.clientId().equals(request.clientId()))
+                        .flatMap(SsoSettings::clientSecret)
+                        .orElseThrow(() ->
+                                ControlException.invalid(
+                                        "the cluster has no secret of this issuer and client",
+                                        "give the secret")));
+    }
+
+    private String open(Sealed secret) {
+        return new String(
+                localKeys
+                        .get()
+                        .keys()
+                        .open(SsoSettings.SECRET_PURPOSE, secret)
+                        .orElseThrow(() ->
+                                KeyOperations.unreadable(
+                                        "the client secret", Optional.of(secret.key()))),
+                StandardCharsets.US_ASCII);
     }
 
     private static SsoSettings.Grant grant(Schemas.@Nullable SsoGrant grant) {
@@ -139,21 +202,13 @@ public final class SsoOperations {
 
     /** Begins the device flow. */
     public Schemas.SsoDevice beginOnDevice() {
-        var begun = call(settings(control.newest()), OidcProvider::authorizeDevice);
-        return new Schemas.SsoDevice(
-                begun.getDeviceCode().getValue(),
-                begun.getUserCode().getValue(),
-                Objects.requireNonNullElse(
-                                begun.getVerificationURIComplete(), begun.getVerificationURI())
-                        .toString(),
-                begun.getInterval(),
-                begun.getLifetime());
+        return call(settings(control.newest()), OidcProvider::authorizeDevice);
     }
 
     public Schemas.NewToken complete(Schemas.CompleteSso request, Caller caller) {
         String caFingerprint = security.orElseThrow(ApiSecurity::notSecure).caFingerprint();
         SsoSettings settings = settings(control.current());
-        OidcProvider.Person person = call(settings, provider -> redeem(provider, request));
+        Person person = call(settings, provider -> redeem(provider, request));
         String secret = Secrets.newApiToken();
         ApiToken token =
                 sessions.begin(
@@ -166,20 +221,18 @@ public final class SsoOperations {
                 TokenOperations.view(token, token.creator()), secret, caFingerprint);
     }
 
-    private static OidcProvider.Person redeem(OidcProvider provider, Schemas.CompleteSso request) {
+    private Person redeem(OidcProvider provider, Schemas.CompleteSso request) {
+        WallClock clock = control.env().wallClock();
         if (request.deviceSecret() != null) {
-            return provider.redeem(
-                    new DeviceCodeGrant(new DeviceCode(request.deviceSecret())), null);
+            return provider.redeemDevice(request.deviceSecret(), clock);
         }
-        return provider.redeem(
-                new AuthorizationCodeGrant(
-                        new AuthorizationCode(
-                                ControlException.required(request.codeSecret(), "codeSecret")),
-                        URI.create(ControlException.required(request.redirectUri(), "redirectUri")),
-                        new CodeVerifier(
-                                ControlException.required(
-                                        request.verifierSecret(), "verifierSecret"))),
-                new Nonce(ControlException.required(request.nonce(), "nonce")));
+        return provider.redeemCode(
+                ControlException.required(request.codeSecret(), "codeSecret"),
+                ControlException.required(request.redirectUri(), "redirectUri"),
+                new CodeVerifier(
+                        ControlException.required(request.verifierSecret(), "verifierSecret")),
+                new Nonce(ControlException.required(request.nonce(), "nonce")),
+                clock);
     }
 
     private <T> T call(SsoSettings settings, Function<OidcProvider, T> work) {
@@ -188,7 +241,7 @@ public final class SsoOperations {
                     "busy", "too many sign-ins wait for the provider", "try again, or use a token");
         }
         try {
-            return work.apply(new OidcProvider(settings));
+            return work.apply(new OidcProvider(settings, settings.clientSecret().map(this::open)));
         } catch (IllegalArgumentException | IllegalStateException _) {
             throw ControlException.invalid(
                     "a code or an address of the sign-in is malformed", "sign in again");

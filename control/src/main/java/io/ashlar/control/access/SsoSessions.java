@@ -52,12 +52,12 @@ final class SsoSessions {
      */
     ApiToken begin(
             SsoSettings settings,
-            OidcProvider.Person person,
+            Person person,
             @Nullable String project,
             String hash,
             String address) {
         SsoSettings.Grant grant = grant(settings, person, project);
-        String creator = ChangeRequest.printable(CREATOR_PREFIX + person.name(), Limits.NAME_MAX);
+        String creator = CREATOR_PREFIX + person.label(Limits.NAME_MAX - CREATOR_PREFIX.length());
         String part =
                 person.name()
                         .replaceAll("@.*", "")
@@ -79,7 +79,7 @@ final class SsoSessions {
                         now,
                         now + settings.sessionSeconds() * 1000,
                         creator);
-        endOldSessions(creator, now);
+        endOldSessions(person, now);
         var audited =
                 new AdminRequest(
                         "",
@@ -90,18 +90,20 @@ final class SsoSessions {
                         ChangeRequest.printable(address, Limits.ADDRESS_MAX),
                         personOf(token).orElseThrow(),
                         "POST /v1/sso/tokens",
-                        "",
+                        ChangeRequest.printable(
+                                "subject " + person.subject() + " of " + person.issuer(),
+                                Limits.AUDIT_TEXT_MAX),
                         token.name());
         control.submitPlain(
                 new AccessCommand.Administer(audited, new AccessCommand.IssueToken(token, "")));
         return token;
     }
 
-    private SsoSettings.Grant grant(
-            SsoSettings settings, OidcProvider.Person person, @Nullable String project) {
+    private SsoSettings.Grant grant(SsoSettings settings, Person person, @Nullable String project) {
+        Set<String> groups = person.groups(settings.groupsClaim());
         Set<String> projects = control.current().projects().all().keySet();
         return settings.grants().stream()
-                .filter(grant -> person.groups().contains(grant.group()))
+                .filter(grant -> groups.contains(grant.group()))
                 .filter(grant -> grant.project().isEmpty() || projects.contains(grant.project()))
                 .filter(grant -> project == null || grant.project().equals(project))
                 .reduce((best, next) -> isWider(next, best) ? next : best)
@@ -111,7 +113,10 @@ final class SsoSessions {
                                         + " is in no group that has a role"
                                         + (project == null
                                                 ? ""
-                                                : " in project " + Names.quoted(project)),
+                                                : " in project " + Names.quoted(project))
+                                        + " ("
+                                        + person.describeGroups(settings.groupsClaim())
+                                        + ")",
                                 "ask an administrator to compare the provider's groups with 'ashlar sso show'"));
     }
 
@@ -122,7 +127,7 @@ final class SsoSessions {
     }
 
     /** Sessions must not fill the cluster's table of tokens. */
-    private void endOldSessions(String creator, long now) {
+    private void endOldSessions(Person person, long now) {
         List<ApiToken> sessions =
                 control.newest().access().tokens().values().stream()
                         .filter(token -> personOf(token).isPresent())
@@ -134,7 +139,8 @@ final class SsoSessions {
                                 .limit(SESSIONS_PER_PERSON_MAX),
                         sessions.stream()
                                 .filter(token ->
-                                        token.creator().equals(creator) && !token.isExpiredAt(now))
+                                        token.creator().endsWith(person.idSuffix())
+                                                && !token.isExpiredAt(now))
                                 .skip(SESSIONS_PER_PERSON_MAX - 1))
                 .forEach(this::end);
     }

@@ -77,6 +77,9 @@ final class KeyChecks {
                 .repositories()
                 .forEach((name, each) -> others.put("repository " + name, each.secrets().key()));
         state.mirrors().tokenKeys().forEach((name, key) -> others.put("peer " + name, key));
+        state.access()
+                .clientSecret()
+                .ifPresent(secret -> others.put("single sign-on", secret.key()));
         others.forEach((what, key) -> {
             if (!known.contains(key.toString())) {
                 raise.accept(

@@ -66,6 +66,7 @@ final class RequiredRole {
                     ClusterCommand.ReleaseVolumes _,
                     ClusterCommand.FinishRecovery _,
                     AccessCommand.SetSso _,
+                    AccessCommand.ResealClientSecret _,
                     HealthCommand.SetChannel _,
                     LockCommand.SetLock _,
                     LockCommand.CancelChange _,

@@ -151,7 +151,7 @@ class HostsApiTest extends ApiFixture {
         assertThat(metadata.state().hosts().get("iqn.x:h").clear()).isEmpty();
         assertThat(metadata.state().hosts().get("iqn.x:h").chap(KEYS.keys())).contains(old);
         assertThat(get("/v1/keys", Schemas.Key[].class)[1])
-                .isEqualTo(new Schemas.Key(newest, List.of(1, 2, 3), 1, 1, 0, 0, 0));
+                .isEqualTo(new Schemas.Key(newest, List.of(1, 2, 3), 1, 1, 0, 0, 0, 0));
         assertThat(get("/v1/status", Schemas.Status.class).warnings()).isEmpty();
         otherKeys.put(2, List.of());
         assertThat(get("/v1/status", Schemas.Status.class).warnings())

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.access;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.crypt.Sealed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,6 +44,11 @@ public record Access(
 
     public Access withSso(Optional<SsoSettings> settings) {
         return new Access(tokens, nodeKeys, revokedKeys, settings);
+    }
+
+    /** Of single sign-on. */
+    public Optional<Sealed> clientSecret() {
+        return sso.flatMap(SsoSettings::clientSecret);
     }
 
     public Optional<ApiToken> tokenWithHash(String hash) {

@@ -2,6 +2,7 @@ package io.ashlar.metadata.access;
 
 import io.ashlar.common.Check;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.crypt.Sealed;
 import io.ashlar.metadata.model.Command;
 import java.util.Optional;
 
@@ -66,5 +67,14 @@ public sealed interface AccessCommand extends Command {
     /**
      * @param settings empty to turn single sign-on off
      */
-    record SetSso(Optional<SsoSettings> settings) implements AccessCommand, Version3 {}
+    record SetSso(Optional<SsoSettings> settings) implements AccessCommand, Version3 {
+
+        @Override
+        public int formatVersion() {
+            return settings.map(SsoSettings::formatVersion).orElse(3);
+        }
+    }
+
+    /** Replaces the client secret of single sign-on by the same one under another cluster key. */
+    record ResealClientSecret(Sealed expected, Sealed secret) implements AccessCommand, Version4 {}
 }

@@ -1,8 +1,10 @@
 package io.ashlar.metadata.access;
 
+import io.ashlar.common.crypt.Sealed;
 import io.ashlar.metadata.model.Names;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param caCertificates in PEM format; empty for the CAs that the nodes trust
  * @param groupsClaim the claim of an ID token that lists a person's groups
  * @param sessionSeconds the lifetime of the token that a sign-in gives
+ * @param scopes requested besides {@code openid}; empty for the usual ones that the provider has
+ * @param clientSecret empty for a public client
  */
 public record SsoSettings(
         String issuer,
@@ -19,10 +23,17 @@ public record SsoSettings(
         String caCertificates,
         String groupsClaim,
         long sessionSeconds,
-        List<Grant> grants) {
+        List<Grant> grants,
+        List<String> scopes,
+        Optional<Sealed> clientSecret) {
+
+    /** What the client secret is sealed for. */
+    public static final String SECRET_PURPOSE = "sso client secret";
+
     private static final int TEXT_MAX = 512;
     private static final int CERTIFICATES_MAX = 16 << 10;
     private static final int GRANTS_MAX = 256;
+    private static final int SCOPES_MAX = 32;
 
     /**
      * @param project empty for the whole cluster
@@ -31,6 +42,42 @@ public record SsoSettings(
 
     public SsoSettings {
         grants = List.copyOf(grants);
+        scopes = List.copyOf(scopes);
+    }
+
+    /** With only the settings of format version 3. */
+    public SsoSettings(
+            String issuer,
+            String clientId,
+            String caCertificates,
+            String groupsClaim,
+            long sessionSeconds,
+            List<Grant> grants) {
+        this(
+                issuer,
+                clientId,
+                caCertificates,
+                groupsClaim,
+                sessionSeconds,
+                grants,
+                List.of(),
+                Optional.empty());
+    }
+
+    public int formatVersion() {
+        return scopes.isEmpty() && clientSecret.isEmpty() ? 3 : 4;
+    }
+
+    public SsoSettings with(Sealed secret) {
+        return new SsoSettings(
+                issuer,
+                clientId,
+                caCertificates,
+                groupsClaim,
+                sessionSeconds,
+                grants,
+                scopes,
+                Optional.of(secret));
     }
 
     /** The problem and its remedy; null if the settings are valid. */
@@ -43,6 +90,14 @@ public record SsoSettings(
             return "the issuer, the client id, a claim or a group is empty or too long; give 1 to "
                     + TEXT_MAX
                     + " characters, and only the provider's own CA";
+        }
+        // RFC 6749, section 3.3.
+        if (scopes.size() > SCOPES_MAX
+                || !scopes.stream()
+                        .allMatch(scope -> scope.matches("[!#-\\[\\]-~]{1," + TEXT_MAX + "}"))) {
+            return "a scope is invalid; give up to "
+                    + SCOPES_MAX
+                    + ", each without spaces or quotes";
         }
         if (sessionSeconds < 60 || sessionSeconds > Duration.ofDays(30).toSeconds()) {
             return "the session's lifetime is invalid; give a minute to 30 days";

@@ -183,6 +183,8 @@ public final class ProtoCommandCodec {
                     message.setNoteDelivery(ProtoEventCodec.toMessage(c));
             case AccessCommand.SetSso(var settings) ->
                     message.setSetSso(ProtoSsoCodec.toMessage(settings));
+            case AccessCommand.ResealClientSecret reseal ->
+                    message.setResealClientSecret(ProtoSsoCodec.toMessage(reseal));
             case HostCommand.SetHostSite(var host, var site) ->
                     message.getSetHostSiteBuilder().setHost(host).setSite(site);
             default -> throw new IllegalArgumentException("no encoding for " + command.getClass());
@@ -325,6 +327,7 @@ public final class ProtoCommandCodec {
                     ProtoLockCodec.read(message);
             case SET_CHANNEL -> ProtoEventCodec.read(message.getSetChannel());
             case NOTE_DELIVERY -> ProtoEventCodec.read(message.getNoteDelivery());
+            case RESEAL_CLIENT_SECRET -> ProtoSsoCodec.read(message.getResealClientSecret());
             case SET_SSO -> new AccessCommand.SetSso(ProtoSsoCodec.read(message.getSetSso()));
             case SET_HOST_SITE ->
                     new HostCommand.SetHostSite(

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.Role;
 import io.ashlar.metadata.access.SsoSettings;
 import io.ashlar.metadata.wire.proto.Proto;
@@ -17,7 +18,9 @@ final class ProtoSsoCodec {
                     .setClientId(sso.clientId())
                     .setCaCertificates(sso.caCertificates())
                     .setGroupsClaim(sso.groupsClaim())
-                    .setSessionSeconds(sso.sessionSeconds());
+                    .setSessionSeconds(sso.sessionSeconds())
+                    .addAllScopes(sso.scopes());
+            sso.clientSecret().map(ProtoBackupCodec::toMessage).ifPresent(message::setClientSecret);
             sso.grants()
                     .forEach(grant ->
                             message.addGrantsBuilder()
@@ -47,6 +50,24 @@ final class ProtoSsoCodec {
                                                                         new WireFormatException(
                                                                                 "an unknown role")),
                                                         grant.getProject()))
-                                        .toList()));
+                                        .toList(),
+                                message.getScopesList(),
+                                message.hasClientSecret()
+                                        ? Optional.of(
+                                                ProtoBackupCodec.sealed(message.getClientSecret()))
+                                        : Optional.empty()));
+    }
+
+    static Proto.ResealClientSecret toMessage(AccessCommand.ResealClientSecret command) {
+        return Proto.ResealClientSecret.newBuilder()
+                .setExpected(ProtoBackupCodec.toMessage(command.expected()))
+                .setSecret(ProtoBackupCodec.toMessage(command.secret()))
+                .build();
+    }
+
+    static AccessCommand.ResealClientSecret read(Proto.ResealClientSecret message) {
+        return new AccessCommand.ResealClientSecret(
+                ProtoBackupCodec.sealed(message.getExpected()),
+                ProtoBackupCodec.sealed(message.getSecret()));
     }
 }

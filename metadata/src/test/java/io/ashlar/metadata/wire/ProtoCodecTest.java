@@ -12,11 +12,15 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.KeyId;
+import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.data.DeviceClass;
+import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.ApiToken;
 import io.ashlar.metadata.access.Role;
+import io.ashlar.metadata.access.SsoSettings;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.ExternalBase;
 import io.ashlar.metadata.cluster.ClusterCommand;
@@ -253,6 +257,20 @@ class ProtoCodecTest {
                                     new ClusterCommand.ReconfigureGroup.Change.Petition()),
                             1,
                             9),
+                    new AccessCommand.SetSso(
+                            Optional.of(
+                                    new SsoSettings(
+                                            "https://id.example.com",
+                                            "ashlar",
+                                            "",
+                                            "groups",
+                                            3600,
+                                            SnapshotHistory.SSO.grants(),
+                                            List.of("email"),
+                                            Optional.of(SnapshotHistory.CHANNEL.settings())))),
+                    new AccessCommand.ResealClientSecret(
+                            SnapshotHistory.CHANNEL.settings(),
+                            new Sealed(new KeyId(9), Payload.of(new byte[] {1}))),
                     new ClusterCommand.ReportDivergence(new NodeId(2)),
                     new ClusterCommand.SetFailover(FailoverMode.FAST),
                     new ClusterCommand.DemotePrimary(

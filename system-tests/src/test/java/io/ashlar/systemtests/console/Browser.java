@@ -76,6 +76,11 @@ public final class Browser implements AutoCloseable {
         driver.navigate().refresh();
     }
 
+    /** Of all sites. */
+    void clearCookies() {
+        driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
+    }
+
     void resize(int width, int height) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",

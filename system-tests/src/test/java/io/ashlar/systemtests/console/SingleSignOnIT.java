@@ -138,7 +138,9 @@ final class SingleSignOnIT {
                                 .filter(entry ->
                                         entry.path("action").asString().equals("POST /v1/volumes"))
                                 .map(entry -> entry.path("user").asString()))
-                .endsWith("alice");
+                .last()
+                .asString()
+                .matches("~alice#[0-9a-f]{16}");
     }
 
     @Test

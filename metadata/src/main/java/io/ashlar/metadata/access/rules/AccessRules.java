@@ -12,6 +12,7 @@ import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import java.util.List;
+import java.util.Optional;
 
 /** Commands about API tokens and the keys of nodes. */
 public final class AccessRules {
@@ -25,6 +26,7 @@ public final class AccessRules {
             case AccessCommand.IssueToken c -> issueToken(step, c);
             case AccessCommand.RevokeToken c -> revokeToken(step, c);
             case AccessCommand.SetSso c -> setSso(step, c);
+            case AccessCommand.ResealClientSecret c -> resealClientSecret(step, c);
             case AccessCommand.RevokeTokenTree c -> revokeTokenTree(step, c);
             case AccessCommand.SetNodeKey c -> setNodeKey(step, c);
             case AccessCommand.Administer c -> AdministrationRules.administer(step, c);
@@ -136,6 +138,18 @@ public final class AccessRules {
         }
         return step.applied(
                 step.state().withAccess(access.withNodeKey(command.node(), command.key())));
+    }
+
+    private static Result resealClientSecret(Step step, AccessCommand.ResealClientSecret command) {
+        Access access = step.state().access();
+        return access.clientSecret().equals(Optional.of(command.expected()))
+                ? step.applied(
+                        step.state()
+                                .withAccess(
+                                        access.withSso(
+                                                access.sso()
+                                                        .map(sso -> sso.with(command.secret())))))
+                : step.rejected(Reason.STALE, "the client secret was changed meanwhile; try again");
     }
 
     private static Result setSso(Step step, AccessCommand.SetSso command) {

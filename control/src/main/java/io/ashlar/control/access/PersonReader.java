@@ -1,0 +1,177 @@
+package io.ashlar.control.access;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jwt.JWT;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.JWTParser;
+import com.nimbusds.oauth2.sdk.http.HTTPRequest;
+import com.nimbusds.oauth2.sdk.id.ClientID;
+import com.nimbusds.openid.connect.sdk.Nonce;
+import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
+import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.metadata.access.SsoSettings;
+import java.net.URI;
+import java.text.ParseException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates the tokens of a sign-in, and finds the person's groups. The sign-in's code is used up
+ * by then, so no failure of {@link #read} invites a repetition.
+ */
+final class PersonReader {
+
+    /** Relative to Entra ID's UserInfo endpoint, which is a part of Microsoft Graph. */
+    private static final String GRAPH_GROUPS = "/v1.0/me/getMemberGroups";
+
+    private final SsoSettings settings;
+    private final ProviderConnection connection;
+    private final @Nullable URI userInfo;
+    private final IDTokenValidator validator;
+
+    /** Reads the provider's public keys. It never accepts a shared secret, or no signature. */
+    PersonReader(
+            SsoSettings settings, ProviderConnection connection, OIDCProviderMetadata metadata) {
+        this.settings = settings;
+        this.connection = connection;
+        userInfo = metadata.getUserInfoEndpointURI();
+        try {
+            var keys =
+                    new JWSVerificationKeySelector<SecurityContext>(
+                            JWSAlgorithm.Family.SIGNATURE,
+                            new ImmutableJWKSet<>(
+                                    JWKSet.parse(connection.get(metadata.getJWKSetURI()))));
+            validator =
+                    new IDTokenValidator(
+                            metadata.getIssuer(), new ClientID(settings.clientId()), keys, null);
+        } catch (ParseException e) {
+            throw connection.unusable(e.getMessage());
+        }
+    }
+
+    /**
+     * @param tokens the response of the token endpoint
+     * @param nonce null in the device flow
+     */
+    Person read(Map<String, Object> tokens, @Nullable Nonce nonce, long nowMillis) {
+        JWTClaimsSet token = validate(tokens.get("id_token"), nonce, nowMillis);
+        Map<String, Object> claims = new HashMap<>(token.getClaims());
+        String claim = settings.groupsClaim();
+        if (!claims.containsKey(claim)
+                && userInfo != null
+                && tokens.get("access_token") instanceof String access) {
+            if (pointsToGraph(claims)) {
+                claims.put(claim, groupsFromGraph(userInfo.resolve(GRAPH_GROUPS), access));
+            } else {
+                addUserInfo(claims, access);
+            }
+        }
+        return new Person(token.getIssuer(), token.getSubject(), claims);
+    }
+
+    /** OpenID Connect Core, section 3.1.3.7. The library leaves out azp and nbf. */
+    private JWTClaimsSet validate(@Nullable Object text, @Nullable Nonce nonce, long nowMillis) {
+        if (!(text instanceof String encoded)) {
+            throw invalidToken("there is none");
+        }
+        JWTClaimsSet claims;
+        try {
+            JWT token = JWTParser.parse(encoded);
+            validator.validate(token, nonce);
+            claims = token.getJWTClaimsSet();
+        } catch (BadJOSEException | JOSEException | ParseException e) {
+            throw invalidToken(String.valueOf(e.getMessage()));
+        }
+        Object party = claims.getClaim("azp");
+        if (party != null && !party.equals(settings.clientId())) {
+            throw invalidToken("its azp names the client " + party);
+        }
+        Instant begin =
+                Optional.ofNullable(claims.getNotBeforeTime())
+                        .map(time -> time.toInstant())
+                        .orElse(Instant.MIN);
+        if (begin.isAfter(
+                Instant.ofEpochMilli(nowMillis).plusSeconds(validator.getMaxClockSkew()))) {
+            throw invalidToken("its nbf is in the future, at " + begin);
+        }
+        return claims;
+    }
+
+    private static ControlException invalidToken(String reason) {
+        return ControlException.unauthenticated(
+                "the provider's ID token is invalid: " + ProviderConnection.printable(reason),
+                "check the clocks and the client's settings, and sign in again");
+    }
+
+    /** Entra ID's pointer may name a retired API, so only its presence counts. */
+    private boolean pointsToGraph(Map<String, Object> claims) {
+        return claims.get("_claim_names") instanceof Map<?, ?> names
+                && claims.get("_claim_sources") instanceof Map<?, ?> sources
+                && sources.get(String.valueOf(names.get(settings.groupsClaim())))
+                        instanceof Map<?, ?> source
+                && String.valueOf(source.get("endpoint")).endsWith("/getMemberObjects");
+    }
+
+    private Object groupsFromGraph(URI uri, String access) {
+        HTTPRequest request = ProviderConnection.request(HTTPRequest.Method.POST, uri);
+        request.setHeader("Content-Type", "application/json");
+        request.setBody("{\"securityEnabledOnly\": false}");
+        return ask(
+                        request,
+                        access,
+                        "add the scope User.Read, or let the provider send only the application's groups")
+                .getOrDefault("value", List.of());
+    }
+
+    /** OpenID Connect Core, section 5.3.2. */
+    private void addUserInfo(Map<String, Object> claims, String access) {
+        Map<String, Object> more =
+                ask(
+                        ProviderConnection.request(HTTPRequest.Method.GET, userInfo),
+                        access,
+                        "sign in again, or let the provider put the groups into the ID token");
+        if (!Objects.equals(more.get("sub"), claims.get("sub"))) {
+            throw invalidToken("the user information is about another subject");
+        }
+        if (more.containsKey("email") || more.containsKey("email_verified")) {
+            // An address counts only with its own verification.
+            claims.keySet().removeAll(Set.of("email", "email_verified"));
+        }
+        claims.putAll(more);
+    }
+
+    private Map<String, Object> ask(HTTPRequest request, String access, String remedy) {
+        request.setAuthorization("Bearer " + access);
+        String problem;
+        try {
+            ProviderConnection.Answer answer = connection.send(request);
+            if (answer.isSuccess()) {
+                return answer.json();
+            }
+            problem = answer.problem();
+        } catch (ControlException e) {
+            problem = e.getMessage();
+        }
+        throw ControlException.unauthenticated(
+                "the ID token has no claim "
+                        + settings.groupsClaim()
+                        + ", and "
+                        + request.getURI()
+                        + " fails: "
+                        + problem,
+                remedy);
+    }
+}

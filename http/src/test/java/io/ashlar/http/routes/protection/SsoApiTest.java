@@ -1,0 +1,342 @@
+package io.ashlar.http.routes.protection;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.common.crypt.Sealed;
+import io.ashlar.http.routes.ApiFixture;
+import io.ashlar.http.routes.SecureApiFixture;
+import io.ashlar.http.routes.protection.FakeProvider.Answer;
+import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.SsoSettings;
+import java.net.http.HttpResponse;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Who a sign-in names, and the ways in which common providers differ from each other. */
+class SsoApiTest extends SecureApiFixture {
+    private static final String SETTINGS = "/v1/sso/settings";
+    private static final String SECRET = "a-client-secret";
+    private static final String USER_INFO = "/oidc/userinfo";
+
+    private FakeProvider provider;
+
+    @BeforeEach
+    void startProvider() throws Exception {
+        provider = new FakeProvider();
+        json(set(Map.of()));
+    }
+
+    @AfterEach
+    void stopProvider() {
+        provider.close();
+    }
+
+    private HttpResponse<String> set(Map<String, Object> others) throws Exception {
+        Map<String, Object> settings =
+                new HashMap<>(
+                        Map.of(
+                                "issuer",
+                                provider.issuer,
+                                "clientId",
+                                FakeProvider.CLIENT,
+                                "grants",
+                                List.of(Map.of("group", "storage", "role", "admin"))));
+        settings.putAll(others);
+        return send(ROOT, "PUT", SETTINGS, settings);
+    }
+
+    private HttpResponse<String> signIn() throws Exception {
+        String device =
+                json(send("", "POST", "/v1/sso/devices", null)).path("deviceSecret").asString();
+        return send("", "POST", "/v1/sso/tokens", Map.of("deviceSecret", device));
+    }
+
+    private String session() throws Exception {
+        return json(signIn()).path("secret").asString();
+    }
+
+    private String auditedUser(String session, String tokenName) throws Exception {
+        json(send(session, "POST", "/v1/tokens", Map.of("name", tokenName, "role", "viewer")));
+        return json(send(ROOT, "GET", "/v1/audit", null))
+                .valueStream()
+                .filter(entry -> entry.path("detail").asString().contains(tokenName))
+                .map(entry -> entry.path("user").asString())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private boolean isValid(String session) throws Exception {
+        return send(session, "GET", "/v1/identity", null).statusCode() == 200;
+    }
+
+    @Test
+    void aUserNameThatIsAnothersAddressIsAnotherPerson() throws Exception {
+        provider.claims.putAll(Map.of("email", "alice@example.com", "email_verified", true));
+        String alice = session();
+        provider.claims.putAll(
+                Map.of(
+                        "sub",
+                        "2",
+                        "email_verified",
+                        false,
+                        "preferred_username",
+                        "alice@example.com"));
+        String other = session();
+
+        assertThat(auditedUser(alice, "first")).matches("alice@example.com#[0-9a-f]{16}");
+        assertThat(auditedUser(other, "second")).matches("~alice@example.com#[0-9a-f]{16}");
+        assertThat(send(ROOT, "GET", "/v1/audit", null).body())
+                .contains("subject 2 of " + provider.issuer);
+        provider.claims.put("preferred_username", auditedUser(alice, "third"));
+        for (int i = 0; i < 8; i++) {
+            session();
+        }
+        assertThat(isValid(alice)).isTrue();
+        assertThat(isValid(other)).as("a new name gives no further sessions").isFalse();
+    }
+
+    @Test
+    void theSameSubjectOfAnotherIssuerIsAnotherPerson() throws Exception {
+        String first = auditedUser(session(), "first");
+        FakeProvider former = provider;
+        provider = new FakeProvider();
+        former.close();
+        json(set(Map.of()));
+
+        assertThat(auditedUser(session(), "second")).isNotEqualTo(first);
+    }
+
+    @Test
+    void aTokenForAnotherClientOrForLaterIsRefused() throws Exception {
+        long now = Instant.now().getEpochSecond();
+        provider.claims.putAll(Map.of("azp", FakeProvider.CLIENT, "nbf", now + 30));
+        session();
+
+        provider.claims.put("azp", "other");
+        assertRefused(signIn(), 401, "azp");
+        provider.claims.putAll(Map.of("azp", FakeProvider.CLIENT, "nbf", now + 600));
+        assertRefused(signIn(), 401, "nbf");
+    }
+
+    @Test
+    void anAddressGivesARoleOnlyIfItIsVerified() throws Exception {
+        json(set(Map.of("groupsClaim", "email")));
+        provider.claims.put("email", "storage");
+        assertRefused(signIn(), 403, "not verified");
+
+        provider.claims.put("email_verified", true);
+        session();
+    }
+
+    @Test
+    void aProviderMayDemandPkceInTheDeviceFlow() throws Exception {
+        provider.routes.put(
+                "/device",
+                fields ->
+                        "S256".equals(fields.get("code_challenge_method"))
+                                ? provider.device("verification_uri")
+                                : Answer.error(
+                                        400,
+                                        "invalid_request",
+                                        "Missing parameter: code_challenge_method"));
+
+        session();
+
+        Map<String, String> redeemed = provider.requests.get("/token");
+        byte[] hash =
+                MessageDigest.getInstance("SHA-256")
+                        .digest(redeemed.get("code_verifier").getBytes(US_ASCII));
+        assertThat(provider.requests.get("/device"))
+                .containsEntry("code_challenge", FakeProvider.encode(hash));
+        assertThat(redeemed).containsEntry("device_code", "a.device.code");
+    }
+
+    @Test
+    void groupsMayBeOnlyInTheUserInfoOfTheSameSubject() throws Exception {
+        provider.claims.remove("groups");
+        provider.routes.put(
+                USER_INFO,
+                _ ->
+                        Answer.of(
+                                Map.of(
+                                        "sub",
+                                        "1",
+                                        "groups",
+                                        List.of("storage"),
+                                        "email",
+                                        "bob@example.com",
+                                        "email_verified",
+                                        true)));
+
+        assertThat(auditedUser(session(), "first")).startsWith("bob@example.com#");
+        assertThat(provider.requests.get(USER_INFO))
+                .containsEntry("Authorization", "Bearer " + FakeProvider.ACCESS_TOKEN);
+
+        provider.claims.put("sub", "2");
+        assertRefused(signIn(), 401, "another subject");
+    }
+
+    @Test
+    void aPointerToALongListOfGroupsIsResolvedAtTheProvidersOwnServer() throws Exception {
+        String graph = "/v1.0/me/getMemberGroups";
+        provider.claims.remove("groups");
+        provider.claims.put("_claim_names", Map.of("groups", "src1"));
+        provider.claims.put(
+                "_claim_sources",
+                Map.of(
+                        "src1",
+                        Map.of("endpoint", provider.issuer + "/old/users/1/getMemberObjects")));
+        provider.routes.put(graph, _ -> Answer.of(Map.of("value", List.of("guests", "storage"))));
+
+        session();
+        assertThat(provider.requests.get(graph))
+                .containsEntry("Authorization", "Bearer " + FakeProvider.ACCESS_TOKEN);
+
+        provider.routes.put(
+                graph,
+                _ ->
+                        new Answer(
+                                403,
+                                Map.of(
+                                        "error",
+                                        Map.of(
+                                                "code",
+                                                "Authorization_RequestDenied",
+                                                "message",
+                                                "Insufficient privileges"))));
+        HttpResponse<String> refused = signIn();
+        assertRefused(refused, 401, "Insufficient privileges");
+        assertThat(refused.body()).contains("User.Read");
+    }
+
+    @Test
+    void theAddressOfTheDeviceFlowMayBeCalledUrl() throws Exception {
+        provider.routes.put("/device", _ -> provider.device("verification_url"));
+
+        assertThat(json(send("", "POST", "/v1/sso/devices", null)).path("url").asString())
+                .isEqualTo(provider.issuer + "/confirm");
+    }
+
+    @Test
+    void aClientSecretGoesOnlyToTheProvider() throws Exception {
+        String saved = set(Map.of("clientSecret", SECRET)).body();
+        session();
+        assertThat(provider.requests.get("/token")).containsEntry("client_secret", SECRET);
+        assertThat(provider.requests.get("/device")).containsEntry("client_secret", SECRET);
+        assertThat(saved + send(ROOT, "GET", "/v1/audit", null).body()).doesNotContain(SECRET);
+
+        json(send(ROOT, "PUT", SETTINGS, json(send(ROOT, "GET", SETTINGS, null))));
+        session();
+        assertThat(provider.requests.get("/token")).containsEntry("client_secret", SECRET);
+        assertRefused(
+                set(Map.of("hasClientSecret", true, "issuer", provider.issuer + "/other")),
+                400,
+                "give the secret");
+
+        json(set(Map.of()));
+        session();
+        assertThat(provider.requests.get("/token")).doesNotContainKey("client_secret");
+    }
+
+    @Test
+    void aRotationResealsTheClientSecret() throws Exception {
+        ClusterKeys keys = ApiFixture.KEYS.keys();
+        Sealed old =
+                keys.only(List.of(keys.ids().getFirst()))
+                        .seal(SsoSettings.SECRET_PURPOSE, SECRET.getBytes(US_ASCII));
+        fixture.metadata.apply(
+                new AccessCommand.SetSso(
+                        fixture.metadata.state().access().sso().map(sso -> sso.with(old))));
+        assertThat(json(send(ROOT, "GET", "/v1/keys", null)).findValuesAsString("providers"))
+                .containsExactly("1", "0");
+
+        json(send(ROOT, "POST", "/v1/keys/rotate", null));
+
+        assertThat(json(send(ROOT, "GET", "/v1/keys", null)).findValuesAsString("providers"))
+                .containsExactly("0", "1");
+        session();
+        assertThat(provider.requests.get("/token")).containsEntry("client_secret", SECRET);
+    }
+
+    @Test
+    void scopesAndSecretsWaitForFormatVersion4() throws Exception {
+        fixture.metadata.activate(3);
+
+        assertRefused(set(Map.of("scopes", List.of("email"))), 409, "format version 4");
+        assertRefused(set(Map.of("clientSecret", SECRET)), 409, "format version 4");
+        json(set(Map.of()));
+        session();
+    }
+
+    @Test
+    void scopesCanBeSet() throws Exception {
+        session();
+        assertThat(provider.requests.get("/device")).containsEntry("scope", "openid profile email");
+
+        json(set(Map.of("scopes", List.of("profile", "User.Read"))));
+        session();
+        assertThat(provider.requests.get("/device"))
+                .containsEntry("scope", "openid profile User.Read");
+        assertThat(
+                        json(send(
+                                        "",
+                                        "POST",
+                                        "/v1/sso/redirects",
+                                        Map.of("redirectUri", "https://127.0.0.1/")))
+                                .path("url")
+                                .asString())
+                .contains("User.Read");
+        assertRefused(set(Map.of("scopes", List.of("two words"))), 400, "scope");
+    }
+
+    @Test
+    void aFailureBeforeTheCodeIsUsedCanBeRetried() throws Exception {
+        for (Answer answer :
+                List.of(
+                        new Answer(502, "<html>Bad Gateway</html>"),
+                        new Answer(429, "wait"),
+                        Answer.error(400, "temporarily_unavailable", "busy"))) {
+            provider.routes.put("/token", _ -> answer);
+            assertRefused(signIn(), 409, "sso_unavailable");
+        }
+        provider.routes.put(
+                "/token", _ -> Answer.error(428, "authorization_pending", "Precondition Required"));
+        assertRefused(signIn(), 409, "authorization_pending");
+
+        provider.requests.clear();
+        provider.routes.put("/keys", _ -> new Answer(503, "down"));
+        assertRefused(signIn(), 409, "sso_unavailable");
+        assertThat(provider.requests).doesNotContainKey("/token");
+    }
+
+    @Test
+    void aRefusalHasTheProvidersDescription() throws Exception {
+        provider.routes.put(
+                "/token",
+                _ ->
+                        Answer.error(
+                                400, "invalid_client", "AADSTS7000218: no secret.\r\nTrace ID: 7"));
+        assertRefused(signIn(), 401, "invalid_client: AADSTS7000218: no secret. Trace ID: 7");
+
+        provider.routes.put(
+                "/device", _ -> Answer.error(400, "unauthorized_client", "The flow is disabled"));
+        assertRefused(send("", "POST", "/v1/sso/devices", null), 401, "The flow is disabled");
+    }
+
+    @Test
+    void aPersonWithoutARoleSeesWhatTheProviderHasSent() throws Exception {
+        provider.claims.put("groups", List.of("/storage", "Web Team"));
+        assertRefused(signIn(), 403, "/storage, Web Team");
+
+        provider.claims.put("roles", provider.claims.remove("groups"));
+        assertRefused(signIn(), 403, "no claim groups, only aud, exp, iat, iss, roles, sub");
+    }
+}
