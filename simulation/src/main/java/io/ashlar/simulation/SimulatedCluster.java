@@ -1002,6 +1002,7 @@ public final class SimulatedCluster
             codeChanger.stop();
         }
         network.healAll();
+        log.unblockAll();
         smallDisks().ifPresent(SmallDisks::end);
         replanner.calmDown();
         upgrades.upgradeAll();

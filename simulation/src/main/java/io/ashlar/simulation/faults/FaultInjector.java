@@ -4,6 +4,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.replication.PeerTransport.Lane;
+import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
@@ -164,6 +165,20 @@ public final class FaultInjector {
                 });
     }
 
+    private void blockRaft(NodeId node) {
+        SimControlLog log = target.log();
+        int directions = random.nextInt(3);
+        for (NodeId other : target.nodes()) {
+            if (!other.equals(node) && directions != 0) {
+                log.block(node, other);
+            }
+            if (!other.equals(node) && directions != 1) {
+                log.block(other, node);
+            }
+        }
+        later(log::unblockAll);
+    }
+
     private void breakLane(NodeId node, NodeId other) {
         SimNetwork network = target.network();
         Lane lane = random.chance(0.7) ? Lane.DATA : Lane.LIVENESS;
@@ -259,7 +274,13 @@ public final class FaultInjector {
                 cutBoth(node, other);
                 later(() -> healBoth(node, other));
             }
-            case BREAK_LANE -> breakLane(node, other);
+            case BREAK_LANE -> {
+                if (random.chance(0.4)) {
+                    blockRaft(node);
+                } else {
+                    breakLane(node, other);
+                }
+            }
             case DEAFEN -> {
                 target.network().deafen(node);
                 later(() -> target.network().endDeafness(node));

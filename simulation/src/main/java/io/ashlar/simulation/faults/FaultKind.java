@@ -119,7 +119,7 @@ public enum FaultKind {
     CHANGE_REPLICAS(Frequency.ON_REQUEST),
     /** Nodes of an older build restart with the current one. */
     UPGRADE_NODE(Frequency.ON_REQUEST),
-    /** One lane is blocked, or large messages are lost, at a node or on one link. */
+    /** One lane or Raft's port is blocked, or large messages are lost, at a node or on one link. */
     BREAK_LANE(Frequency.ON_REQUEST),
     /** The setting of the failover timers keeps changing, beside the other faults. */
     CHANGE_TIMERS(Frequency.ON_REQUEST);

@@ -4,6 +4,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
+import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimNetwork;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,8 @@ public interface FaultTarget {
     List<NodeId> hosts();
 
     SimNetwork network();
+
+    SimControlLog log();
 
     boolean isUp(NodeId node);
 
