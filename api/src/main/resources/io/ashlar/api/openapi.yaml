@@ -3481,6 +3481,8 @@ components:
         volumes: {type: [integer, 'null'], format: int64}
         snapshots: {type: [integer, 'null'], format: int64}
         hosts: {type: [integer, 'null'], format: int64}
+        snapshotBytes: {type: [integer, 'null'], format: int64, description: Sum of the snapshots' sizes. Needs format version 4}
+        lockSeconds: {type: [integer, 'null'], format: int64, description: The longest lock of a snapshot. Needs format version 4}
     ProjectUsage:
       type: object
       required: [bytes, volumes, snapshots, hosts]
@@ -3489,6 +3491,7 @@ components:
         volumes: {type: integer, format: int64}
         snapshots: {type: integer, format: int64}
         hosts: {type: integer, format: int64}
+        snapshotBytes: {type: [integer, 'null'], format: int64, description: Sum of the snapshots' sizes}
     CreateProject:
       type: object
       additionalProperties: false

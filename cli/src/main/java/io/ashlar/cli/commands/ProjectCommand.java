@@ -4,6 +4,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
 import java.util.function.LongFunction;
@@ -53,8 +54,26 @@ public final class ProjectCommand {
                 description = "Number of hosts, or 'unlimited'.")
         private @Nullable String hosts;
 
+        @Option(
+                names = "--snapshot-capacity",
+                paramLabel = "SIZE",
+                description =
+                        "Sum of the snapshots' sizes, which is the most that they can hold, or 'unlimited'.")
+        private @Nullable String snapshotCapacity;
+
+        @Option(
+                names = "--lock-max",
+                paramLabel = "TIME",
+                description = "The longest lock of a snapshot, such as 14d, or 'unlimited'.")
+        private @Nullable String lockMax;
+
         boolean isEmpty() {
-            return capacity == null && volumes == null && snapshots == null && hosts == null;
+            return capacity == null
+                    && volumes == null
+                    && snapshots == null
+                    && hosts == null
+                    && snapshotCapacity == null
+                    && lockMax == null;
         }
 
         /** Takes the quotas that have no option from {@code present}, their JSON. */
@@ -63,7 +82,13 @@ public final class ProjectCommand {
                     quota(capacity, present.path("bytes"), ByteSize::parse, connection),
                     quota(volumes, present.path("volumes"), Long::parseLong, connection),
                     quota(snapshots, present.path("snapshots"), Long::parseLong, connection),
-                    quota(hosts, present.path("hosts"), Long::parseLong, connection));
+                    quota(hosts, present.path("hosts"), Long::parseLong, connection),
+                    quota(
+                            snapshotCapacity,
+                            present.path("snapshotBytes"),
+                            ByteSize::parse,
+                            connection),
+                    quota(lockMax, present.path("lockSeconds"), connection::seconds, connection));
         }
 
         private static @Nullable Long quota(
@@ -80,7 +105,7 @@ public final class ProjectCommand {
                 throw connection.usage(
                         "'"
                                 + text
-                                + "' is not a quota; give a size such as 10TiB for --capacity, a number for the others, or 'unlimited'");
+                                + "' is not a quota; give a size such as 10TiB for a capacity, a number for the others, or 'unlimited'");
             }
         }
     }
@@ -122,7 +147,8 @@ public final class ProjectCommand {
             @Parameters(paramLabel = "PROJECT", description = "Its name.") String project,
             @Mixin QuotaOptions quotas) {
         if (quotas.isEmpty()) {
-            throw connection.usage("give --capacity, --volumes, --snapshots or --hosts");
+            throw connection.usage(
+                    "give --capacity, --volumes, --snapshots, --snapshot-capacity, --lock-max or --hosts");
         }
         ClusterClient client = connection.client();
         JsonNode present = client.get(path(project)).path("quotas");
@@ -183,7 +209,16 @@ public final class ProjectCommand {
     }
 
     private static String table(Schemas.Project... projects) {
-        Table table = new Table("PROJECT", "CAPACITY", "VOLUMES", "SNAPSHOTS", "HOSTS", "IN TRASH");
+        Table table =
+                new Table(
+                        "PROJECT",
+                        "CAPACITY",
+                        "VOLUMES",
+                        "SNAPSHOTS",
+                        "HOSTS",
+                        "IN TRASH",
+                        "SNAPSHOT CAPACITY",
+                        "LONGEST LOCK");
         for (var project : projects) {
             var used = project.used();
             var quotas = project.quotas();
@@ -193,7 +228,11 @@ public final class ProjectCommand {
                     share(used.volumes(), quotas.volumes(), Long::toString),
                     share(used.snapshots(), quotas.snapshots(), Long::toString),
                     share(used.hosts(), quotas.hosts(), Long::toString),
-                    ByteSize.format(project.trashed().bytes()));
+                    ByteSize.format(project.trashed().bytes()),
+                    used.snapshotBytes() == null
+                            ? "-"
+                            : share(used.snapshotBytes(), quotas.snapshotBytes(), ByteSize::format),
+                    quotas.lockSeconds() == null ? "-" : TimeSpan.format(quotas.lockSeconds()));
         }
         return table.render();
     }

@@ -5,9 +5,9 @@
 import { sideBySide, textField } from "../components/fields.js";
 import { openConfirmation, openForm } from "../components/form.js";
 import { path } from "../core/api.js";
-import { exactBytes } from "../core/format.js";
+import { duration, exactBytes } from "../core/format.js";
 import { html } from "../core/libraries.js";
-import { parseBytes, parseCount } from "../core/parse.js";
+import { parseBytes, parseCount, parseSeconds } from "../core/parse.js";
 
 /** @param {Quotas} quotas */
 function quotaFields(quotas) {
@@ -24,6 +24,16 @@ function quotaFields(quotas) {
       textField("Snapshots", "snapshots", { value: quotas.snapshots, isOptional }),
       textField("Hosts", "hosts", { value: quotas.hosts, isOptional }),
     ),
+    textField("Snapshot capacity", "snapshotCapacity", {
+      value: quotas.snapshotBytes == null ? "" : exactBytes(quotas.snapshotBytes),
+      isOptional,
+      hint: "Each snapshot counts with its volume's size.",
+    }),
+    textField("Longest lock", "longestLock", {
+      value: quotas.lockSeconds == null ? "" : duration(quotas.lockSeconds),
+      isOptional,
+      hint: "Of a snapshot, such as 14 d.",
+    }),
   ];
 }
 
@@ -31,12 +41,14 @@ function quotaFields(quotas) {
  * @param {Values} values
  * @returns {Quotas}
  */
-function parseQuotas({ capacity, volumes, snapshots, hosts }) {
+function parseQuotas({ capacity, volumes, snapshots, hosts, snapshotCapacity, longestLock }) {
   return {
     bytes: parseBytes(capacity),
     volumes: parseCount(volumes),
     snapshots: parseCount(snapshots),
     hosts: parseCount(hosts),
+    snapshotBytes: parseBytes(snapshotCapacity),
+    lockSeconds: parseSeconds(longestLock),
   };
 }
 

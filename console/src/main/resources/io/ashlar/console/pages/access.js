@@ -43,6 +43,7 @@ const projectsTable = new Table({
     { title: "Capacity", cell: (project) => usage(project, "bytes") },
     { title: "Volumes", cell: (project) => usage(project, "volumes") },
     { title: "Snapshots", cell: (project) => usage(project, "snapshots") },
+    { title: "Snapshot capacity", cell: (project) => usage(project, "snapshotBytes") },
     { title: "Hosts", cell: (project) => usage(project, "hosts") },
     {
       title: "Actions",
@@ -83,10 +84,11 @@ export function accessPage({ poller, session: { identity } }) {
 
 /**
  * @param {Project} project
- * @param {keyof Quotas} kind
+ * @param {Exclude<keyof Quotas, "lockSeconds">} kind
  */
 function usage({ used, quotas }, kind) {
-  const text = kind === "bytes" ? bytes : number;
+  const text = kind === "bytes" || kind === "snapshotBytes" ? bytes : number;
   const quota = quotas[kind];
-  return quota == null ? text(used[kind]) : html`${text(used[kind])} of ${text(quota)}${bar(used[kind], quota)}`;
+  const amount = used[kind] ?? 0;
+  return quota == null ? text(amount) : html`${text(amount)} of ${text(quota)}${bar(amount, quota)}`;
 }

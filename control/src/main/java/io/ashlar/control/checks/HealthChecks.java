@@ -39,7 +39,10 @@ public final class HealthChecks {
                         .toList();
         List<Condition> conditions =
                 check(survey).stream()
-                        .map(condition -> applyMutes(condition, mutes))
+                        .map(condition ->
+                                LockChecks.mayBeMuted(survey.state(), condition.code())
+                                        ? applyMutes(condition, mutes)
+                                        : condition)
                         .sorted(Comparator.comparing(HealthChecks::severity).reversed())
                         .toList();
         String status =
@@ -86,8 +89,7 @@ public final class HealthChecks {
 
     private static Condition applyMutes(Condition condition, List<HealthMute> mutes) {
         return mutes.stream()
-                .filter(mute ->
-                        covers(mute, condition) && !LockChecks.UNMUTABLE.contains(condition.code()))
+                .filter(mute -> covers(mute, condition))
                 .max(Comparator.comparingLong(HealthMute::untilMillis))
                 .map(mute ->
                         new Condition(

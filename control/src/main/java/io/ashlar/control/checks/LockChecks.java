@@ -4,17 +4,32 @@ import io.ashlar.api.Schemas.Condition;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.backups.BackupRun;
 import io.ashlar.metadata.locks.LockBook;
+import io.ashlar.metadata.state.ControlState;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /** Announces what is about to weaken or end locks. */
 final class LockChecks {
-    /** A stolen token could otherwise hide them. */
-    static final Set<String> UNMUTABLE =
+    private static final Set<String> UNMUTABLE =
             Set.of(HealthCode.CHANGE_DELAYED.name(), HealthCode.LOCK_RELEASE_REQUESTED.name());
 
+    /** They say that no new snapshots or backups are made, while the locks of the old ones end. */
+    private static final Set<String> UNMUTABLE_UNDER_LOCK =
+            Set.of(
+                    HealthCode.SCHEDULE_LATE.name(),
+                    HealthCode.SCHEDULE_SKIPS_VOLUME.name(),
+                    HealthCode.SNAPSHOT_LIMIT.name(),
+                    HealthCode.VOLUME_BACKUP_OVERDUE.name());
+
     private LockChecks() {}
+
+    /** False for the conditions that a stolen token must not hide. */
+    static boolean mayBeMuted(ControlState state, String code) {
+        return !UNMUTABLE.contains(code)
+                && !(state.locks().settings().isClusterLocked()
+                        && UNMUTABLE_UNDER_LOCK.contains(code));
+    }
 
     static void run(ClusterSurvey survey, Consumer<Condition> raise) {
         LockBook book = survey.state().locks();

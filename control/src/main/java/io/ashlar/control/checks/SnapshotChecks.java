@@ -2,6 +2,7 @@ package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.locks.rules.LockingSchedules;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
@@ -37,7 +38,7 @@ final class SnapshotChecks {
         for (VolumeRecord volume : state.volumes().values()) {
             int count = volume.layers().snapshots().size();
             all += count;
-            if (count >= Limits.SNAPSHOTS_PER_VOLUME_MAX && !volume.isTrashed()) {
+            if (LockingSchedules.isFull(state, volume) && !volume.isTrashed()) {
                 raise.accept(
                         HealthCode.SNAPSHOT_LIMIT.about(
                                 Subjects.volume(volume.name()),

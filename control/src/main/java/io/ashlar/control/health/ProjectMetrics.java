@@ -21,7 +21,12 @@ public final class ProjectMetrics {
                     text,
                     project.name(),
                     new Schemas.Quotas(
-                            used.bytes(), used.volumes(), used.snapshots(), used.hosts()));
+                            used.bytes(),
+                            used.volumes(),
+                            used.snapshots(),
+                            used.hosts(),
+                            used.snapshotBytes(),
+                            null));
         }
         text.gauge("ashlar_project_quota", "what a project may have; absent if unlimited");
         projects.forEach(project -> samples(text, project.name(), project.quotas()));
@@ -33,6 +38,7 @@ public final class ProjectMetrics {
         sample(text, project, "volumes", values.volumes());
         sample(text, project, "snapshots", values.snapshots());
         sample(text, project, "hosts", values.hosts());
+        sample(text, project, "snapshot_bytes", values.snapshotBytes());
     }
 
     private static void sample(

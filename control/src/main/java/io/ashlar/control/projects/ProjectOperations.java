@@ -44,7 +44,7 @@ public final class ProjectOperations {
         }
         var quotas =
                 Objects.requireNonNullElse(
-                        request.quotas(), new Schemas.Quotas(null, null, null, null));
+                        request.quotas(), new Schemas.Quotas(null, null, null, null, null, null));
         control.submit(new ProjectCommand.CreateProject(name, amounts(quotas)));
         return show(name);
     }
@@ -68,7 +68,9 @@ public final class ProjectOperations {
                 limit(quotas.bytes()),
                 limit(quotas.volumes()),
                 limit(quotas.snapshots()),
-                limit(quotas.hosts()));
+                limit(quotas.hosts()),
+                limit(quotas.snapshotBytes()),
+                limit(quotas.lockSeconds()));
     }
 
     private static long limit(@Nullable Long quota) {

@@ -4,6 +4,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.locks.LockCommand;
+import io.ashlar.metadata.locks.rules.LockingSchedules;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Outcome;
@@ -18,9 +19,12 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,10 +86,7 @@ public final class SnapshotScheduler {
                             schedule.name(),
                             Instant.ofEpochMilli(schedule.doneMillis()));
                 }
-                if (take(schedule, due, now)) {
-                    await(done ->
-                            submit(new SnapshotCommand.NoteSchedule(schedule.name(), due), done));
-                } else {
+                if (!run(schedule, due, now)) {
                     failed.put(schedule.name(), now + RETRY_MILLIS);
                 }
                 prune(schedule); // also after a failure: the cluster may be at its limit
@@ -96,6 +97,37 @@ public final class SnapshotScheduler {
     private boolean isWaiting(String schedule, long now) {
         Long until = failed.get(schedule);
         return until != null && now < until && until - now <= RETRY_MILLIS;
+    }
+
+    /** Returns whether the due time is done. */
+    private boolean run(SnapshotSchedule schedule, long due, long now) throws InterruptedException {
+        if (schedule.lockSeconds() > 0 && metadata.state().versions().active() >= 4) {
+            return runLocking(schedule, due, now);
+        }
+        boolean isTaken = take(schedule, due, now);
+        if (isTaken) {
+            await(done -> submit(new SnapshotCommand.NoteSchedule(schedule.name(), due), done));
+        }
+        return isTaken;
+    }
+
+    /** Does not rely on names, which anyone can take. */
+    private boolean runLocking(SnapshotSchedule schedule, long due, long now)
+            throws InterruptedException {
+        List<VolumeId> volumes = LockingSchedules.available(metadata.state(), schedule);
+        Function<SortedMap<VolumeId, Long>, Command> run =
+                held ->
+                        new LockCommand.RunSchedule(
+                                schedule.name(), schedule.doneMillis(), due, now, held);
+        Outcome outcome =
+                volumes.isEmpty()
+                        ? await(done -> submit(run.apply(new TreeMap<>()), done))
+                        : await(done -> snapshots.change(volumes, run, Runnable::run, done));
+        boolean isDone = outcome instanceof Outcome.Applied;
+        if (!isDone) {
+            LOG.warn("schedule {} has not run yet: {}", schedule.name(), outcome);
+        }
+        return isDone;
     }
 
     /** Takes the snapshots for one due time; returns whether that time is done. */

@@ -34,7 +34,9 @@ public final class ProjectViews {
                         quota(quotas.bytes()),
                         quota(quotas.volumes()),
                         quota(quotas.snapshots()),
-                        quota(quotas.hosts())),
+                        quota(quotas.hosts()),
+                        quota(quotas.snapshotBytes()),
+                        quota(quotas.lockSeconds())),
                 view(usage.live()),
                 view(usage.trashed().plus(usage.ancestors())));
     }
@@ -45,6 +47,6 @@ public final class ProjectViews {
 
     private static Schemas.ProjectUsage view(ProjectAmounts used) {
         return new Schemas.ProjectUsage(
-                used.bytes(), used.volumes(), used.snapshots(), used.hosts());
+                used.bytes(), used.volumes(), used.snapshots(), used.hosts(), used.snapshotBytes());
     }
 }

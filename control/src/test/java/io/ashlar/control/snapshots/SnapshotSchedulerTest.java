@@ -89,6 +89,38 @@ class SnapshotSchedulerTest {
                 .isEqualTo(Instant.parse("2026-12-17T10:00:00Z").toEpochMilli());
     }
 
+    private void lockSchedule() {
+        metadata.apply(
+                new SnapshotCommand.SetSchedule(
+                        metadata.state().schedules().get("hourly").locking(3_600)));
+    }
+
+    /** Protects a locking schedule from a snapshot that is taken early, under the name of a run. */
+    @Test
+    void aLockingScheduleRunsOnceAlthoughItsNameIsTaken() throws InterruptedException {
+        schedule(2);
+        lockSchedule();
+        take(1, "hourly-20261217-1000");
+        scheduler().runDue();
+        scheduler().runDue();
+        assertThat(snapshots()).containsExactly("hourly-20261217-1000", "hourly-20261217-1001");
+        assertThat(metadata.state().locks().of(volume)).containsOnlyKeys(2L);
+    }
+
+    /** Protects the last contents of a volume whose import is never finished. */
+    @Test
+    void aLockingScheduleKeepsTheBaseOfAnImportLocked() throws InterruptedException {
+        schedule(2);
+        lockSchedule();
+        take(1, "base");
+        metadata.apply(new VolumeCommand.BeginImport(volume, 1, new UUID(9, 1), 1));
+        scheduler().runDue();
+        now += HOUR_MILLIS;
+        scheduler().runDue();
+        assertThat(metadata.state().locks().of(volume).get(1L).wallMillis())
+                .isEqualTo(now + HOUR_MILLIS);
+    }
+
     @Test
     void aVolumeThatCannotTakeASnapshotDoesNotStopTheOthers() throws InterruptedException {
         schedule(2, "full", "importing", "has-the-name");

@@ -79,6 +79,59 @@ class LocksApiTest extends ProjectFixture {
     }
 
     @Test
+    void theClusterLockKeepsALateScheduleVisible() throws Exception {
+        fixture.metadata.apply(
+                new SnapshotCommand.SetSchedule(
+                        new SnapshotSchedule(
+                                "hourly",
+                                new TreeSet<>(Set.of(new VolumeId(1))),
+                                3600,
+                                0,
+                                24,
+                                0,
+                                3600)));
+        ok(admin, "PUT", "/v1/health/mutes/SCHEDULE_LATE", "{'seconds':3600}");
+        assertThat(ok(admin, "GET", "/v1/status", "").path("warnings").toString())
+                .doesNotContain("are late");
+        ok(admin, "PATCH", "/v1/locks", "{'delaySeconds':60}");
+        assertThat(ok(admin, "GET", "/v1/status", "").path("warnings").toString())
+                .contains("are late");
+    }
+
+    @Test
+    void aProjectHasQuotasForSnapshotSpaceAndLockTime() throws Exception {
+        String tenant = project("web", "{}");
+        long bytes = volume(tenant, "db").path("bytes").asLong();
+        ok(
+                admin,
+                "PUT",
+                "/v1/projects/web/quotas",
+                "{'snapshotBytes':%d,'lockSeconds':7200}".formatted(5 * bytes));
+        for (int i = 0; i < 5; i++) {
+            snapshot(tenant, "db", "s" + i);
+        }
+        assertThat(ok(tenant, "GET", "/v1/projects/web", "").at("/used/snapshotBytes").asLong())
+                .isEqualTo(5 * bytes);
+        assertRefused(
+                call(tenant, "POST", "/v1/snapshots", "{'volumes':['db'],'name':'more'}"),
+                409,
+                "bytes of snapshots");
+        String lock = "/v1/volumes/db/snapshots/s0/lock";
+        assertRefused(call(tenant, "PUT", lock, "{'seconds':7201}"), 409, "quota_exceeded");
+        ok(tenant, "PUT", lock, "{'seconds':7200}");
+        String schedule = "{'volumes':['db'],'everySeconds':3600,'keep':%d,'lockSeconds':%d}";
+        assertRefused(
+                call(tenant, "PUT", "/v1/schedules/h", schedule.formatted(1, 7260)),
+                409,
+                "quota_exceeded");
+        assertRefused(
+                call(tenant, "PUT", "/v1/schedules/h", schedule.formatted(24, 7200)),
+                409,
+                "quota_exceeded");
+        ok(tenant, "PUT", "/v1/schedules/h", schedule.formatted(1, 7200));
+    }
+
+    @Test
     void aClockThatJumpsEndsNoLock() throws Exception {
         fixture.metadata.apply(
                 new LockCommand.AdvanceLockClock(0, Duration.ofDays(3650).toMillis()));

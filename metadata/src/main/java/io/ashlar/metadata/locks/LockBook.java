@@ -64,6 +64,11 @@ public record LockBook(
         return new Deadline(nowMillis + millis, clockMillis + millis + STEP_MILLIS_MAX);
     }
 
+    /** The inverse of {@link #after}. */
+    public long secondsUntil(Deadline deadline) {
+        return (deadline.clockMillis() - clockMillis - STEP_MILLIS_MAX) / 1000;
+    }
+
     public boolean hasPassed(Deadline deadline) {
         return deadline.clockMillis() <= clockMillis;
     }
@@ -83,6 +88,19 @@ public record LockBook(
 
     public boolean isLocked(VolumeId volume, long layer) {
         return of(volume).containsKey(layer);
+    }
+
+    /** Locks a snapshot, and shortens no lock that it has. */
+    public LockBook extended(VolumeId volume, long layer, Deadline wanted) {
+        Deadline former = of(volume).getOrDefault(layer, wanted);
+        return with(
+                volume,
+                SortedMaps.with(
+                        of(volume),
+                        layer,
+                        new Deadline(
+                                Math.max(wanted.wallMillis(), former.wallMillis()),
+                                Math.max(wanted.clockMillis(), former.clockMillis()))));
     }
 
     /** Replaces the locks of a volume's snapshots. */

@@ -5,6 +5,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /** The commands about locks. A field {@code millis} is the proposer's wall clock. */
 public sealed interface LockCommand extends Command.Version3 {
@@ -15,6 +16,21 @@ public sealed interface LockCommand extends Command.Version3 {
     /** Takes snapshots that are locked from the start, for at most the cluster's maximum. */
     record TakeLocked(SnapshotCommand.TakeSnapshots snapshots, long seconds)
             implements LockCommand {}
+
+    /**
+     * Does one run of a locking schedule, and records it. It chooses a free name, so that no other
+     * snapshot can take the place of the schedule's.
+     *
+     * @param held the access epochs at which the owners hold, of all its volumes that can take a
+     *     snapshot
+     */
+    record RunSchedule(
+            String schedule,
+            long expectedDoneMillis,
+            long dueMillis,
+            long millis,
+            SortedMap<VolumeId, Long> held)
+            implements LockCommand, Command.Version4 {}
 
     /** Also raises the time in the trash to its minimum. */
     record SetLock(LockSettings settings) implements LockCommand {}

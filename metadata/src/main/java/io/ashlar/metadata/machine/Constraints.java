@@ -7,9 +7,11 @@ import io.ashlar.metadata.hosts.rules.MappingRules;
 import io.ashlar.metadata.jobs.rules.VolumeJobs;
 import io.ashlar.metadata.locks.rules.DelayedChanges;
 import io.ashlar.metadata.locks.rules.LockConstraints;
+import io.ashlar.metadata.locks.rules.LockingSchedules;
 import io.ashlar.metadata.mirrors.rules.MirrorConstraints;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.projects.rules.LockQuotas;
 import io.ashlar.metadata.projects.rules.ProjectQuotas;
 import io.ashlar.metadata.projects.rules.ProjectRules;
 import io.ashlar.metadata.projects.rules.SettingRules;
@@ -50,11 +52,25 @@ public final class Constraints {
         if (refusal == null && step.checksQuotas()) {
             refusal = Shares.refusal(step, command, after);
         }
-        return refusal != null
-                ? refusal
-                : new Result(
-                        step.isVersion4() ? DelayedChanges.tidied(step, after) : after,
-                        result.outcome());
+        if (refusal != null) {
+            return refusal;
+        }
+        var checked = new Result(after, result.outcome());
+        return step.isVersion4() ? ofVersion4(step, command, checked) : checked;
+    }
+
+    private static Result ofVersion4(Step step, Command command, Result result) {
+        if (step.checksQuotas()) {
+            var change = new StateChange(step.state(), result.state());
+            Result refusal = LockQuotas.refusal(step, command, change);
+            if (refusal == null) {
+                refusal = LockingSchedules.refusal(step, command, change);
+            }
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        return new Result(DelayedChanges.tidied(step, result.state()), result.outcome());
     }
 
     private static Result ofVersion2(Step step, Command command, Result result) {

@@ -16,10 +16,20 @@ public sealed interface ProjectCommand extends Command {
 
     /** Creates a project. One that exists must have the same quotas. */
     record CreateProject(String project, ProjectAmounts quotas)
-            implements ProjectCommand, Version2 {}
+            implements ProjectCommand, Version2 {
+        @Override
+        public int formatVersion() {
+            return quotas.formatVersion();
+        }
+    }
 
     /** Replaces a project's quotas. They may be below its usage, which then cannot grow. */
-    record SetQuotas(String project, ProjectAmounts quotas) implements ProjectCommand, Version2 {}
+    record SetQuotas(String project, ProjectAmounts quotas) implements ProjectCommand, Version2 {
+        @Override
+        public int formatVersion() {
+            return quotas.formatVersion();
+        }
+    }
 
     /** Deletes a project that has nothing in it. */
     record DeleteProject(String project) implements ProjectCommand, Version2 {}

@@ -89,6 +89,12 @@ public record SnapshotSchedule(
         return taken.subList(0, Math.max(0, taken.size() - keep));
     }
 
+    /** The most snapshots that it has of a volume: it prunes after a run, and locks end late. */
+    public long snapshotsNeeded() {
+        long lockedSeconds = lockSeconds + 2 * MINUTE;
+        return Math.max(keep, lockedSeconds / everySeconds) + 2;
+    }
+
     /** The problem if the schedule is invalid; otherwise null. */
     public @Nullable String problem() {
         if (!Names.isName(snapshotName(0))) {

@@ -26,11 +26,13 @@ public final class MirrorQueries {
         return covered;
     }
 
-    /** The same for snapshot schedules. */
+    /** The same for snapshot schedules, without those that keep the points of a copy. */
     public static SortedSet<VolumeId> scheduled(ControlState state, Mirror mirror) {
         SortedSet<VolumeId> covered = new TreeSet<>(mirror.volumes().keySet());
+        boolean keepsPoints = state.versions().active() >= 4 && mirror.role() != Mirror.Role.SOURCE;
         covered.removeIf(id ->
                 state.schedules().values().stream()
+                        .filter(schedule -> !keepsPoints || schedule.lockSeconds() == 0)
                         .noneMatch(schedule -> schedule.volumes().contains(id)));
         return covered;
     }

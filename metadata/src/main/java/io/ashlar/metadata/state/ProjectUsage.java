@@ -55,13 +55,17 @@ public record ProjectUsage(ProjectAmounts live, ProjectAmounts trashed, ProjectA
                         bytes(liveBlocks),
                         volumes.total(Sum.LIVE_VOLUMES),
                         volumes.total(Sum.LIVE_SNAPSHOTS),
+                        0,
+                        bytes(volumes.total(Sum.LIVE_SNAPSHOT_BLOCKS)),
                         0),
                 new ProjectAmounts(
                         bytes(trashedBlocks - ancestorBlocks),
                         volumes.total(Sum.TRASHED_VOLUMES) - ancestors,
                         volumes.total(Sum.TRASHED_SNAPSHOTS),
+                        0,
+                        bytes(volumes.total(Sum.TRASHED_SNAPSHOT_BLOCKS)),
                         0),
-                new ProjectAmounts(bytes(ancestorBlocks), ancestors, 0, 0));
+                new ProjectAmounts(bytes(ancestorBlocks), ancestors, 0, 0, 0, 0));
     }
 
     /** Saturates like {@link ProjectAmounts#plus}. */
@@ -88,7 +92,13 @@ public record ProjectUsage(ProjectAmounts live, ProjectAmounts trashed, ProjectA
 
     public ProjectUsage withHosts(long hosts) {
         return new ProjectUsage(
-                new ProjectAmounts(live.bytes(), live.volumes(), live.snapshots(), hosts),
+                new ProjectAmounts(
+                        live.bytes(),
+                        live.volumes(),
+                        live.snapshots(),
+                        hosts,
+                        live.snapshotBytes(),
+                        0),
                 trashed,
                 ancestors);
     }

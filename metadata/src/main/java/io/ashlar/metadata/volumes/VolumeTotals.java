@@ -40,6 +40,10 @@ public final class VolumeTotals {
         LIVE_SNAPSHOTS(volume -> isView(volume) || volume.isInTrash() ? 0 : snapshots(volume)),
         TRASHED_SNAPSHOTS(
                 volume -> isTrashed(volume) && volume.isInTrash() ? snapshots(volume) : 0),
+        LIVE_SNAPSHOT_BLOCKS(
+                volume -> isView(volume) || volume.isInTrash() ? 0 : snapshotBlocks(volume)),
+        TRASHED_SNAPSHOT_BLOCKS(
+                volume -> isTrashed(volume) && volume.isInTrash() ? snapshotBlocks(volume) : 0),
         /** See {@link VolumeRecord#isDeletedAncestor}. */
         ANCESTORS(volume -> isAncestor(volume) ? 1 : 0),
         ANCESTOR_BLOCKS(volume -> isAncestor(volume) ? blocks(volume) : 0);
@@ -96,6 +100,14 @@ public final class VolumeTotals {
 
     private static long blocks(VolumeRecord volume) {
         return volume.bytes() / Sizes.BLOCK_BYTES;
+    }
+
+    private static long snapshotBlocks(VolumeRecord volume) {
+        long blocks = 0;
+        for (SnapshotRecord snapshot : volume.layers().snapshots().values()) {
+            blocks += snapshot.bytes() / Sizes.BLOCK_BYTES;
+        }
+        return blocks;
     }
 
     private static long shrunkBlocks(VolumeRecord volume) {

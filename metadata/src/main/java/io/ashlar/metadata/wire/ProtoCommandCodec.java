@@ -323,6 +323,7 @@ public final class ProtoCommandCodec {
                     DELAY_CHANGE,
                     CANCEL_CHANGE,
                     VOTE_RELEASE,
+                    RUN_SCHEDULE,
                     ADVANCE_LOCK_CLOCK ->
                     ProtoLockCodec.read(message);
             case SET_CHANNEL -> ProtoEventCodec.read(message.getSetChannel());

@@ -34,6 +34,19 @@ final class ProtoLockCodec {
                             .setUntilMillis(c.untilMillis());
             case LockCommand.TakeLocked c ->
                     message.setTakeLocked(withLock(c.snapshots(), c.seconds()));
+            case LockCommand.RunSchedule c -> {
+                var run =
+                        message.getRunScheduleBuilder()
+                                .setSchedule(c.schedule())
+                                .setExpectedDoneMillis(c.expectedDoneMillis())
+                                .setDueMillis(c.dueMillis())
+                                .setMillis(c.millis());
+                c.held()
+                        .forEach((volume, epoch) ->
+                                run.addHeldBuilder()
+                                        .setVolume(volume.value())
+                                        .setAccessEpoch(epoch));
+            }
             case LockCommand.SetLock c -> message.setSetLock(toMessage(c.settings()));
             case LockCommand.DelayChange c ->
                     message.setDelayChange(
@@ -88,6 +101,19 @@ final class ProtoLockCodec {
                         NestedCommands.read(lock.getChange(), SnapshotCommand.SetSchedule.class)
                                 .schedule()
                                 .locking(lock.getSeconds()));
+            }
+            case RUN_SCHEDULE -> {
+                Proto.RunSchedule run = message.getRunSchedule();
+                SortedMap<VolumeId, Long> held = new TreeMap<>();
+                run.getHeldList()
+                        .forEach(each ->
+                                held.put(new VolumeId(each.getVolume()), each.getAccessEpoch()));
+                yield new LockCommand.RunSchedule(
+                        run.getSchedule(),
+                        run.getExpectedDoneMillis(),
+                        run.getDueMillis(),
+                        run.getMillis(),
+                        held);
             }
             case SET_LOCK -> new LockCommand.SetLock(read(message.getSetLock()));
             case DELAY_CHANGE -> {

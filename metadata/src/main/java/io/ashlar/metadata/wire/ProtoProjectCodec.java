@@ -18,8 +18,14 @@ final class ProtoProjectCodec {
     private ProtoProjectCodec() {}
 
     static Proto.Project.Builder toMessage(String name, ProjectAmounts quotas) {
-        return Proto.Project.newBuilder()
-                .setName(name)
+        var message = Proto.Project.newBuilder();
+        if (quotas.snapshotBytes() != ProjectAmounts.UNLIMITED) {
+            message.setSnapshotBytesMax(quotas.snapshotBytes());
+        }
+        if (quotas.lockSeconds() != ProjectAmounts.UNLIMITED) {
+            message.setLockSecondsMax(quotas.lockSeconds());
+        }
+        return message.setName(name)
                 .setBytesMax(quotas.bytes())
                 .setVolumesMax(quotas.volumes())
                 .setSnapshotsMax(quotas.snapshots())
@@ -31,7 +37,13 @@ final class ProtoProjectCodec {
                 message.getBytesMax(),
                 message.getVolumesMax(),
                 message.getSnapshotsMax(),
-                message.getHostsMax());
+                message.getHostsMax(),
+                message.hasSnapshotBytesMax()
+                        ? message.getSnapshotBytesMax()
+                        : ProjectAmounts.UNLIMITED,
+                message.hasLockSecondsMax()
+                        ? message.getLockSecondsMax()
+                        : ProjectAmounts.UNLIMITED);
     }
 
     static void write(Proto.State.Builder message, Projects projects) {

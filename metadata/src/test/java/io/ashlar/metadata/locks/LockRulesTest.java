@@ -12,12 +12,19 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.machine.Tenants;
 import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.model.Outcome;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 /** What locks keep, whichever commands are sent in whichever order. */
@@ -136,5 +143,54 @@ class LockRulesTest {
         assertThat(locks().snapshots()).containsOnlyKeys(logs);
         assertThat(vote(2, logs)).isZero();
         assertThat(locks().votes()).isEmpty();
+    }
+
+    @Test
+    void otherSnapshotsLeaveRoomForALockingSchedule() {
+        cluster.applied(hourly(24, DAY, db));
+        cluster.applied(lock(60, 0));
+        for (int i = 0; i < Limits.SNAPSHOTS_PER_VOLUME_MAX - 26; i++) {
+            cluster.applied(Tenants.snapshot(db, "s" + i));
+        }
+        cluster.rejected(LOCKED, Tenants.snapshot(db, "more"));
+        cluster.rejected(DELAYED, hourly(500, DAY, db));
+    }
+
+    @Test
+    void aLockingScheduleExceedsAQuotaByWhatItNeeds() {
+        VolumeId own = tenants.created(Tenants.volume("acme:db", Tenants.GIB));
+        cluster.applied(Tenants.acme(hourly(1, 7200, own)));
+        cluster.applied(
+                new ProjectCommand.SetQuotas(
+                        "acme",
+                        new ProjectAmounts(Tenants.ANY, Tenants.ANY, 0, Tenants.ANY, 0, 3600)));
+        LongFunction<Command> run =
+                hour ->
+                        new LockCommand.RunSchedule(
+                                "acme:hourly",
+                                hour * 3_600_000,
+                                (hour + 1) * 3_600_000,
+                                0,
+                                new TreeMap<>(Map.of(own, 1L)));
+        for (int hour = 0; hour < 4; hour++) {
+            cluster.applied(run.apply(hour));
+        }
+        assertThat(locks().of(own).values())
+                .hasSize(4)
+                .allMatch(end -> end.wallMillis() == 3_600_000);
+        cluster.rejected(Outcome.Reason.IN_USE, run.apply(3));
+        cluster.rejected(Outcome.Reason.QUOTA, run.apply(4));
+        Tenants.assertRoundTrip(cluster.state());
+    }
+
+    @Test
+    void aLowerQuotaWaitsIfItCouldStopALockingSchedule() {
+        VolumeId own = tenants.created(Tenants.volume("acme:db", Tenants.GIB));
+        cluster.applied(Tenants.acme(hourly(24, DAY, own)));
+        cluster.applied(lock(60, 0));
+        var none = new ProjectAmounts(Tenants.ANY, Tenants.ANY, 0, Tenants.ANY);
+        cluster.applied(new ProjectCommand.SetQuotas("beta", none));
+        assertThat(cluster.rejected(DELAYED, new ProjectCommand.SetQuotas("acme", none)))
+                .contains("snapshots from unlimited to 0");
     }
 }

@@ -28,7 +28,8 @@ final class Tenant {
 
     static Schemas.CreateProject project() {
         return new Schemas.CreateProject(
-                PROJECT, new Schemas.Quotas(BYTES_MAX, VOLUMES_MAX, SNAPSHOTS_MAX, null));
+                PROJECT,
+                new Schemas.Quotas(BYTES_MAX, VOLUMES_MAX, SNAPSHOTS_MAX, null, null, null));
     }
 
     /** Sends one random request. */

@@ -43,6 +43,7 @@ public final class LockRules {
         return switch (command) {
             case LockCommand.LockSnapshot c -> lock(step, c);
             case LockCommand.TakeLocked c -> takeLocked(step, c);
+            case LockCommand.RunSchedule c -> LockingSchedules.run(step, c);
             case LockCommand.SetLock c -> set(step, c.settings());
             case LockCommand.DelayChange c -> DelayedChanges.delay(step, c);
             case LockCommand.CancelChange c -> DelayedChanges.cancel(step, c.id());
@@ -86,19 +87,12 @@ public final class LockRules {
                             + former.date()
                             + "; a lock can only be extended");
         }
-        Deadline wanted = book.after(command.millis(), millis);
-        Deadline deadline =
-                former == null
-                        ? wanted
-                        : new Deadline(
-                                wanted.wallMillis(),
-                                Math.max(wanted.clockMillis(), former.clockMillis()));
         return step.applied(
                 state.withLocks(
-                        book.with(
+                        book.extended(
                                 volume.id(),
-                                SortedMaps.with(
-                                        book.of(volume.id()), snapshot.layer(), deadline))));
+                                snapshot.layer(),
+                                book.after(command.millis(), millis))));
     }
 
     private static String maximum(LockBook book) {

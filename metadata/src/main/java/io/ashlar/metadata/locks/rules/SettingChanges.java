@@ -6,6 +6,8 @@ import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.health.NotificationChannel;
 import io.ashlar.metadata.locks.LockSettings;
 import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
@@ -20,6 +22,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
@@ -74,6 +77,11 @@ final class SettingChanges {
                                                 "those of "
                                                         + Instant.ofEpochMilli(
                                                                 channel.changedMillis())));
+        changes.compare(
+                "project",
+                before.projects().all(),
+                after.projects().all(),
+                SettingChanges::ofProject);
         for (VolumeRecord volume : change.presentVolumes()) {
             VolumeRecord former = before.volumes().get(volume.id());
             if (former != null) {
@@ -138,6 +146,27 @@ final class SettingChanges {
                                         : Instant.ofEpochMilli(repository.options().asOfMillis()))
                 .value("URL", BackupRepository::url)
                 .value("endpoint", BackupRepository::endpoint);
+    }
+
+    private static Fields<Projects.Project> ofProject(Fields<Projects.Project> fields) {
+        return fields.value(
+                        "snapshots", project -> quota(project.quotas().snapshots(), Long::toString))
+                .value(
+                        "snapshot capacity",
+                        project ->
+                                quota(project.quotas().snapshotBytes(), bytes -> bytes + " bytes"))
+                .value(
+                        "longest lock",
+                        project -> quota(project.quotas().lockSeconds(), SettingChanges::duration))
+                .value(
+                        "capacity",
+                        project -> quota(project.quotas().bytes(), bytes -> bytes + " bytes"))
+                .value("volumes", project -> quota(project.quotas().volumes(), Long::toString))
+                .value("hosts", project -> quota(project.quotas().hosts(), Long::toString));
+    }
+
+    private static String quota(long value, LongFunction<String> format) {
+        return value == ProjectAmounts.UNLIMITED ? "unlimited" : format.apply(value);
     }
 
     private static Fields<VolumeRecord> ofVolume(Fields<VolumeRecord> fields) {

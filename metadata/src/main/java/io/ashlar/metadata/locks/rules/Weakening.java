@@ -6,6 +6,8 @@ import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.backups.BackupSelection;
 import io.ashlar.metadata.locks.LockSettings;
 import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
@@ -55,10 +57,31 @@ final class Weakening {
                                 before.administration().channels(),
                                 after.administration().channels(),
                                 (was, is) -> was.changedMillis() != is.changedMillis()),
-                        deselection(change))
+                        deselection(change),
+                        before.versions().active() >= 4
+                                ? lowerQuota(change).or(() -> LockingSchedules.crowding(change))
+                                : Optional.<String>empty())
                 .flatMap(Optional::stream)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Of a project whose locking schedules it could stop, or whose locks it would shorten. */
+    private static Optional<String> lowerQuota(StateChange change) {
+        ControlState after = change.after();
+        for (String name :
+                SortedMaps.changedKeys(change.before().projects().all(), after.projects().all())) {
+            if (change.before().projects().all().get(name) instanceof Projects.Project former
+                    && after.projects().all().get(name) instanceof Projects.Project now
+                    && isLower(now.quotas(), former.quotas())
+                    && after.schedules().values().stream()
+                            .anyMatch(schedule ->
+                                    schedule.lockSeconds() > 0
+                                            && Projects.isIn(schedule.name(), name))) {
+                return Optional.of("a lower quota for the locking schedules of project " + name);
+            }
+        }
+        return Optional.empty();
     }
 
     private static <V> Optional<String> first(
@@ -108,6 +131,12 @@ final class Weakening {
     /** For limits, of which 0 stands for none. */
     private static boolean isLower(long limit, long than) {
         return limit != 0 && (than == 0 || limit < than);
+    }
+
+    private static boolean isLower(ProjectAmounts quotas, ProjectAmounts than) {
+        return quotas.snapshots() < than.snapshots()
+                || quotas.snapshotBytes() < than.snapshotBytes()
+                || quotas.lockSeconds() < than.lockSeconds();
     }
 
     private static boolean keepsLess(BackupPolicy.Keep keep, BackupPolicy.Keep than) {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.projects.rules;
 
+import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Outcome.Reason;
@@ -31,6 +32,7 @@ public final class ProjectQuotas {
         BYTES("bytes", ProjectAmounts::bytes),
         VOLUMES("volumes", ProjectAmounts::volumes),
         SNAPSHOTS("snapshots", ProjectAmounts::snapshots),
+        SNAPSHOT_BYTES("bytes of snapshots", ProjectAmounts::snapshotBytes),
         HOSTS("hosts", ProjectAmounts::hosts);
 
         final String unit;
@@ -68,8 +70,8 @@ public final class ProjectQuotas {
                             ? null
                             : excess(
                                     step,
-                                    quotasFor(step, command, project.quotas()),
-                                    usage(before, name, !hosts.isEmpty()),
+                                    quotasFor(step, command, name, project.quotas()),
+                                    formerUsage(command, usage(before, name, !hosts.isEmpty())),
                                     usage(after, name, !hosts.isEmpty()));
             if (excess != null) {
                 return step.rejected(Reason.QUOTA, "project " + name + " would have " + excess);
@@ -82,11 +84,26 @@ public final class ProjectQuotas {
                 : tooMany(step, "schedules", step.state().schedules(), after.schedules());
     }
 
-    private static ProjectAmounts quotasFor(Step step, Command command, ProjectAmounts quotas) {
+    /**
+     * A locking schedule may exceed the quotas by what it needs, so that no other snapshots stop
+     * it.
+     */
+    private static ProjectAmounts quotasFor(
+            Step step, Command command, String project, ProjectAmounts quotas) {
+        if (command instanceof LockCommand.RunSchedule) {
+            return quotas.plus(LockQuotas.needed(step.state(), project));
+        }
         return step.isVersion3() && Shares.protectsData(command)
-                ? new ProjectAmounts(
-                        quotas.bytes(), quotas.volumes(), ProjectAmounts.UNLIMITED, quotas.hosts())
+                ? quotas.withSnapshots(ProjectAmounts.UNLIMITED, ProjectAmounts.UNLIMITED)
                 : quotas;
+    }
+
+    /** A schedule's run always counts as growth, since it may keep a snapshot of a mirror. */
+    private static ProjectUsage formerUsage(Command command, ProjectUsage usage) {
+        return command instanceof LockCommand.RunSchedule
+                ? new ProjectUsage(
+                        usage.live().withSnapshots(0, 0), usage.trashed(), usage.ancestors())
+                : usage;
     }
 
     private static ProjectUsage usage(ControlState state, String project, boolean countsHosts) {

@@ -87,7 +87,9 @@ public final class ProjectRules {
         if (quotas.bytes() < 0
                 || quotas.volumes() < 0
                 || quotas.snapshots() < 0
-                || quotas.hosts() < 0) {
+                || quotas.hosts() < 0
+                || quotas.snapshotBytes() < 0
+                || quotas.lockSeconds() < 0) {
             return step.rejected(
                     Reason.INVALID,
                     "a quota is negative; give 0 or more, or leave it out for no limit");

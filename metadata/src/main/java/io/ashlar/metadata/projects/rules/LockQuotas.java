@@ -1,0 +1,114 @@
+package io.ashlar.metadata.projects.rules;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.locks.Deadline;
+import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.projects.ProjectAmounts;
+import io.ashlar.metadata.projects.Projects;
+import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.StateChange;
+import io.ashlar.metadata.rules.Step;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a project's locks, and what its locking schedules need, within its quotas. */
+public final class LockQuotas {
+    private LockQuotas() {}
+
+    /** The snapshots that a project's locking schedules have at most. */
+    static ProjectAmounts needed(ControlState state, String project) {
+        ProjectAmounts sum = ProjectAmounts.ZERO;
+        for (SnapshotSchedule schedule : state.schedules().values()) {
+            if (schedule.lockSeconds() > 0 && Projects.isIn(schedule.name(), project)) {
+                for (VolumeId id : schedule.volumes()) {
+                    if (state.volumes().get(id) instanceof VolumeRecord volume
+                            && !volume.isTrashed()) {
+                        long count = schedule.snapshotsNeeded();
+                        sum =
+                                sum.plus(
+                                        ProjectAmounts.ZERO.withSnapshots(
+                                                count, count * volume.bytes()));
+                    }
+                }
+            }
+        }
+        return sum;
+    }
+
+    public static @Nullable Result refusal(Step step, Command command, StateChange change) {
+        ControlState before = change.before();
+        ControlState after = change.after();
+        if (after.projects().all().isEmpty() || Shares.protectsData(command)) {
+            return null;
+        }
+        SortedMap<String, Long> longest = new TreeMap<>();
+        for (String name : change.schedules()) {
+            SnapshotSchedule former = before.schedules().get(name);
+            if (after.schedules().get(name) instanceof SnapshotSchedule now) {
+                boolean isLonger = former == null || now.lockSeconds() > former.lockSeconds();
+                longest.merge(
+                        Projects.projectOf(name), isLonger ? now.lockSeconds() : 0, Math::max);
+            }
+        }
+        for (VolumeId id :
+                SortedMaps.changedKeys(before.locks().snapshots(), after.locks().snapshots())) {
+            after.locks()
+                    .of(id)
+                    .forEach((layer, deadline) -> {
+                        Deadline former = before.locks().of(id).get(layer);
+                        if (former == null || deadline.clockMillis() > former.clockMillis()) {
+                            longest.merge(
+                                    after.projectOf(id),
+                                    after.locks().secondsUntil(deadline),
+                                    Math::max);
+                        }
+                    });
+        }
+        for (VolumeRecord volume : change.presentVolumes()) {
+            if (before.volumes().get(volume.id()) instanceof VolumeRecord former
+                    && (volume.bytes() > former.bytes() || former.isTrashed())) {
+                longest.putIfAbsent(volume.project(), 0L);
+            }
+        }
+        for (var each : longest.entrySet()) {
+            Projects.Project project = after.projects().all().get(each.getKey());
+            String problem =
+                    project == null
+                            ? null
+                            : problem(change, each.getKey(), project.quotas(), each.getValue());
+            if (problem != null) {
+                return step.rejected(
+                        Reason.QUOTA,
+                        "project "
+                                + each.getKey()
+                                + problem
+                                + ", or have an administrator raise the quota");
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable String problem(
+            StateChange change, String project, ProjectAmounts quotas, long lockSeconds) {
+        if (lockSeconds > quotas.lockSeconds()) {
+            return " may lock snapshots for " + quotas.lockSeconds() + " s; choose a shorter lock";
+        }
+        ProjectAmounts former = needed(change.before(), project);
+        ProjectAmounts needed = needed(change.after(), project);
+        String text =
+                "'s locking schedules would need %s %s, and its quota is %s; let them keep and lock less";
+        if (needed.snapshots() > Math.max(quotas.snapshots(), former.snapshots())) {
+            return text.formatted(needed.snapshots(), "snapshots", quotas.snapshots());
+        }
+        return needed.snapshotBytes() > Math.max(quotas.snapshotBytes(), former.snapshotBytes())
+                ? text.formatted(
+                        needed.snapshotBytes(), "bytes of snapshots", quotas.snapshotBytes())
+                : null;
+    }
+}
