@@ -66,6 +66,7 @@ final class StolenTokenIT {
                     TIMEOUT,
                     () -> root.get("/locks").path("lockedSnapshots").asInt() > 1);
 
+            pauseAMove();
             attack(
                     cluster.api(
                             2,
@@ -78,7 +79,20 @@ final class StolenTokenIT {
             assertThat(root.get("/health").findValuesAsString("code")).contains("CHANGE_DELAYED");
             String name = root.get("/volumes/" + volume).path("name").asString();
             for (String command : printed("## After an attack")) {
-                shell("VOLUME='" + name + "'; " + command);
+                if (command.contains("uncordon 2")) {
+                    shell("for NODE in 1 2 3; do " + command.replace("2", "$NODE") + "; done");
+                    continue;
+                }
+                if (!command.contains("cancel 7")) {
+                    shell("VOLUME='" + name + "'; " + command);
+                    continue;
+                }
+                for (JsonNode job : root.get("/jobs")) {
+                    if (job.path("kind").asString().equals("MOVE_POOL")
+                            && job.path("state").asString().matches("RUNNING|PAUSED")) {
+                        shell(command.replace("7", Long.toString(job.path("id").asLong())));
+                    }
+                }
             }
             assertThat(root.get("/locks").path("changes")).isEmpty();
             for (String source : List.of(name + "@last-good", "recovered")) {
@@ -92,6 +106,14 @@ final class StolenTokenIT {
             assertThat(root.get("/locks").path("lockedSnapshots").asInt()).isZero();
             assertThat(shell("ashlar audit --local")).contains("POST /v1/locks/release");
         }
+    }
+
+    /** The cordoned node keeps the move from ending before it is paused. */
+    private void pauseAMove() throws IOException, InterruptedException {
+        shell("ashlar node cordon 3 && ashlar pool create spare --replicas 3");
+        String job =
+                shell("ashlar volume move-pool db spare").replaceFirst("(?s).*?job (\\d+).*", "$1");
+        shell("ashlar job pause " + job + " && ashlar node uncordon 3");
     }
 
     private static void attack(JsonApi thief, String volume, Random random) throws Exception {
