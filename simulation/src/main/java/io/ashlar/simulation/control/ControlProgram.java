@@ -60,8 +60,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The production control plane on top of the volumes, assembled as in the daemon. */
 final class ControlProgram implements NodeProgram {
-    /** The time of day runs this much faster, so that schedules are due within a run. */
-    private static final int WALL_CLOCK_SPEED = 10;
 
     private static final long WALL_CLOCK_START_MILLIS = 1_800_000_000_000L;
 
@@ -76,17 +74,25 @@ final class ControlProgram implements NodeProgram {
     private record Base(SimScheduler scheduler, Environment env, Repositories repositories) {}
 
     private final VolumeProgram volumes;
+    private final int wallClockSpeed;
     private final SimObjects objects;
     private final Function<SimScheduler, PeerClient.Connector> connectors;
     private final @Nullable ControlMutant mutant;
+    private long workersAheadMillis;
     private final Map<NodeId, Base> bases = new HashMap<>();
     private final SortedMap<NodeId, Node> nodes = new TreeMap<>();
 
+    /**
+     * @param wallClockSpeed how much faster the time of day runs, so that schedules are due within
+     *     a run
+     */
     ControlProgram(
             long seed,
+            int wallClockSpeed,
             SimObjects objects,
             Function<SimScheduler, PeerClient.Connector> connectors,
             @Nullable ControlMutant mutant) {
+        this.wallClockSpeed = wallClockSpeed;
         this.objects = objects;
         this.connectors = connectors;
         this.mutant = mutant;
@@ -96,6 +102,11 @@ final class ControlProgram implements NodeProgram {
         volumes =
                 new VolumeProgram(
                         groups.withImages(this::images), FenceRules.ALL, SessionRules.ALL);
+    }
+
+    /** For a mutant: sets the clocks of the backups' workers ahead. */
+    void setWorkersAhead(long millis) {
+        workersAheadMillis = millis;
     }
 
     /** The newest process of each node, which may have died. */
@@ -116,7 +127,7 @@ final class ControlProgram implements NodeProgram {
                 };
         long startMillis = WALL_CLOCK_START_MILLIS + random.nextInt(1_000);
         WallClock wallClock =
-                () -> startMillis + WALL_CLOCK_SPEED * process.world().nowNanos() / SimWorld.MILLI;
+                () -> startMillis + wallClockSpeed * process.world().nowNanos() / SimWorld.MILLI;
         return new Base(
                 scheduler,
                 new Environment(scheduler, wallClock, random, nonces),
@@ -177,7 +188,16 @@ final class ControlProgram implements NodeProgram {
                         : operations.contents;
         var workers =
                 new BackupWorkers(
-                        process.id(), metadata, base.repositories, contents, base.env, tasks);
+                        process.id(),
+                        metadata,
+                        base.repositories,
+                        contents,
+                        new Environment(
+                                base.scheduler,
+                                () -> base.env.millis() + workersAheadMillis,
+                                base.env.random(),
+                                base.env.nonces()),
+                        tasks);
         metadata.watch(process.shard("backups"), workers::onState);
         tasks.start(
                 new BackupScheduler(metadata, local.snapshots(), groups::isReachable, base.env)

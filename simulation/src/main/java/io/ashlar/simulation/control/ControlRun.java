@@ -3,7 +3,6 @@ package io.ashlar.simulation.control;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.simulation.Options;
 import io.ashlar.simulation.SimulatedCluster;
 import io.ashlar.simulation.check.Violation;
@@ -27,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * operator. Then everything heals, every backup is restored, and all is deleted.
  */
 public final class ControlRun {
+    private static final int WALL_CLOCK_SPEED = 10;
     private static final long FAULT_NANOS = 40 * SimWorld.SECOND;
     private static final long PHASE_NANOS_MAX = 600 * SimWorld.SECOND;
     private static final long CLEANUP_NANOS_MAX = 120 * SimWorld.SECOND;
@@ -57,17 +57,6 @@ public final class ControlRun {
                                 world, new ProcessId(new NodeId(1_000), 1), new UUID(0, 0), 0));
         addSite("home", mutant);
         Site remote = addSite("remote", mutant);
-        // Its own volumes must not have the names of the copies.
-        remote.state()
-                .volumes()
-                .values()
-                .forEach(volume ->
-                        remote.cluster()
-                                .submit(
-                                        new VolumeCommand.RenameVolume(
-                                                volume.id(),
-                                                volume.name(),
-                                                "own-" + volume.name())));
         operator = new Operator(sites.getFirst(), remote, clients, random.split(), invariants);
     }
 
@@ -88,6 +77,7 @@ public final class ControlRun {
         var program =
                 new ControlProgram(
                         world.seed(),
+                        WALL_CLOCK_SPEED,
                         objects,
                         scheduler ->
                                 (_, _, token) ->

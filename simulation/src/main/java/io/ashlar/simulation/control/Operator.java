@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /** Sets up backups, a schedule and a mirror, uses them, and removes them. Its methods block. */
 final class Operator {
-    private static final String NAME = "all";
+    static final String NAME = "all";
     private static final String PEER = "peer";
     private static final long PERIOD_SECONDS = 60;
     private static final int KEPT = 2;
@@ -69,6 +69,14 @@ final class Operator {
     }
 
     void setUp() {
+        // Its own volumes must not have the names of the copies.
+        for (String name : WriteHistory.VOLUMES) {
+            remote.ensure(
+                    scheduler,
+                    "rename " + name,
+                    state -> state.volumeNamed(name).isEmpty(),
+                    api -> api.volumes.rename(name, new Schemas.RenameVolume("own-" + name)));
+        }
         String key = RepositoryKey.generate(byte[]::new).reveal();
         home.ensure(
                 scheduler,

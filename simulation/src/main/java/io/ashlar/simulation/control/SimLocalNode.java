@@ -174,7 +174,7 @@ record SimLocalNode(
 
     @Override
     public int nearlyFullPercent() {
-        throw notSimulated();
+        return 85;
     }
 
     @Override
@@ -189,7 +189,7 @@ record SimLocalNode(
 
     @Override
     public Growth growth() {
-        throw notSimulated();
+        return new Growth(0, 0, 0);
     }
 
     @Override

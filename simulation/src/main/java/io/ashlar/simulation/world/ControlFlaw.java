@@ -2,6 +2,7 @@ package io.ashlar.simulation.world;
 
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup;
 import io.ashlar.metadata.cluster.Member;
@@ -9,6 +10,8 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.jobs.JobRecord;
+import io.ashlar.metadata.locks.LockBook;
+import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
@@ -17,10 +20,12 @@ import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeLayers;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -292,6 +297,51 @@ public enum ControlFlaw {
             return result.state().volumes().size() < state.volumes().size()
                     ? new Result(result.state().withJobs(state.jobs()), result.outcome())
                     : result;
+        }
+    },
+
+    /** A pool with locked snapshots can be given fewer replicas. */
+    REPLICAS_UNLOCKED {
+        @Override
+        Result apply(ControlState state, long index, Command command) {
+            if (command instanceof AccessCommand.Administer(_, ClusterCommand.SetReplicas _)) {
+                Result result = NONE.apply(state.withLocks(LockBook.EMPTY), index, command);
+                return new Result(result.state().withLocks(state.locks()), result.outcome());
+            }
+            return NONE.apply(state, index, command);
+        }
+    },
+
+    /** A locking schedule's run locks nothing if a snapshot has that run's name. */
+    RUN_BY_NAME {
+        @Override
+        Result apply(ControlState state, long index, Command command) {
+            if (command instanceof LockCommand.RunSchedule run
+                    && state.schedules().get(run.schedule()) instanceof SnapshotSchedule schedule) {
+                String name = schedule.snapshotName(run.dueMillis());
+                if (run.held().keySet().stream()
+                        .map(state.volumes()::get)
+                        .filter(Objects::nonNull)
+                        .anyMatch(volume -> volume.layers().snapshotNamed(name).isPresent())) {
+                    Result result = NONE.apply(state, index, command);
+                    return new Result(result.state().withLocks(state.locks()), result.outcome());
+                }
+            }
+            return NONE.apply(state, index, command);
+        }
+    },
+
+    /** A delayed change stays queued although its object changes. */
+    STALE_CHANGE_KEPT {
+        @Override
+        Result apply(ControlState state, long index, Command command) {
+            Result result = NONE.apply(state, index, command);
+            if (command instanceof SnapshotCommand.SetSchedule
+                    || command instanceof LockCommand.SetLock) {
+                LockBook book = result.state().locks().withPending(state.locks().pending());
+                return new Result(result.state().withLocks(book), result.outcome());
+            }
+            return result;
         }
     },
 

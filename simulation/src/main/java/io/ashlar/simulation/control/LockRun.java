@@ -1,0 +1,422 @@
+package io.ashlar.simulation.control;
+
+import static io.ashlar.simulation.control.Json.of;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.control.Operations;
+import io.ashlar.control.core.Caller;
+import io.ashlar.control.core.ControlException;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.locks.LockCommand;
+import io.ashlar.metadata.locks.LockSettings;
+import io.ashlar.metadata.snapshots.SnapshotSchedule;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.PoolMoves;
+import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.simulation.Options;
+import io.ashlar.simulation.SimulatedCluster;
+import io.ashlar.simulation.check.Violation;
+import io.ashlar.simulation.world.ControlFlaw;
+import io.ashlar.simulation.world.SimProcess;
+import io.ashlar.simulation.world.SimRandom;
+import io.ashlar.simulation.world.SimWorld;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run from one seed: two clusters with locks, backups and a mirror, whose administrators'
+ * tokens are stolen for less time than the cluster lock's delay. Then the owner recovers, and disks
+ * fail.
+ */
+public final class LockRun {
+    static final int LOCK_MINUTES = 30;
+    static final String TENANT_SCHEDULE = Tenant.PROJECT + ":" + Operator.NAME;
+    private static final String TENANT_VOLUME = Tenant.PROJECT + ":db";
+    private static final int DELAY_SECONDS = 600;
+    private static final long ATTACK_NANOS = 190 * SimWorld.SECOND;
+    private static final long PHASE_NANOS_MAX = 300 * SimWorld.SECOND;
+    private static final int ATTEMPTS_MAX = 30;
+
+    /**
+     * How much a run has checked.
+     *
+     * @param requests the kinds of hostile requests that were applied
+     */
+    public record Statistics(Set<String> requests, int snapshots, int backups) {}
+
+    private final SimWorld world;
+    private final SimRandom random;
+    private final SimObjects objects;
+    private final SimScheduler clients;
+    private final List<Site> sites = new ArrayList<>();
+    private final Map<Site, LockInvariants> invariants = new LinkedHashMap<>();
+    private final Map<Site, Map<LockInvariants.Locked, byte[]>> contents = new HashMap<>();
+    private final SortedSet<String> backups = new TreeSet<>();
+    private final WriteHistory history;
+    private final Site home;
+    private boolean isOver;
+
+    public LockRun(long seed, @Nullable LockMutant mutant, boolean isTraced) {
+        world = new SimWorld(seed, isTraced);
+        random = world.random().split();
+        objects = new SimObjects(random.split());
+        history = new WriteHistory(random.split());
+        clients =
+                new SimScheduler(
+                        new SimProcess(
+                                world, new ProcessId(new NodeId(1_000), 1), new UUID(0, 0), 0));
+
+        home = addSite("home", 4, mutant);
+        addSite("remote", 3, mutant);
+    }
+
+    private Site addSite(String name, int nodes, @Nullable LockMutant mutant) {
+        ControlFlaw flaw = mutant == null ? ControlFlaw.NONE : mutant.flaw();
+        int index = sites.size();
+        Options drawn = Options.random(2 * world.seed() + index);
+        Options options =
+                drawn.on(nodes, 3, 2, 2).under(Options.Load.idle()).with(drawn.log().with(flaw));
+        var program =
+                new ControlProgram(
+                        world.seed(),
+                        1,
+                        objects,
+                        scheduler ->
+                                (_, _, token) ->
+                                        new SimPeerClient(
+                                                scheduler, sites.get(1 - index), () -> true, token),
+                        null);
+        if (mutant == LockMutant.RETIRED_EARLY) {
+            program.setWorkersAhead(2 * DELAY_SECONDS * 1000L);
+        }
+        sites.add(
+                new Site(name, new SimulatedCluster(world, index + 1, options, program), program));
+        return sites.getLast();
+    }
+
+    /** Empty unless the run is traced. */
+    public List<String> trace() {
+        return world.traceLines();
+    }
+
+    /**
+     * @throws Violation if an invariant does not hold, or a phase does not end
+     */
+    public Statistics execute() {
+        phase("the setup", this::setUp);
+        var host = new BlockClient("writer", clients);
+        repeat(4 * SimWorld.SECOND, () -> write(host));
+        repeat(10 * SimWorld.SECOND, this::noteBackups);
+        Set<String> requests = new TreeSet<>();
+        List<HostileAdministrator> thieves = new ArrayList<>();
+        for (Site site : sites) {
+            var checks = new LockInvariants(site);
+            invariants.put(site, checks);
+            contents.put(site, new HashMap<>());
+            site.cluster()
+                    .log()
+                    .observe(state -> {
+                        if (!isOver) {
+                            checks.onState(state);
+                        }
+                    });
+            repeat(2 * SimWorld.SECOND, checks::onTick);
+            repeat(2 * SimWorld.SECOND, () -> compareContents(site, false));
+            thieves.add(new HostileAdministrator(site, clients, random.split()));
+            repeat(site == home ? SimWorld.SECOND : 3 * SimWorld.SECOND, thieves.getLast()::step);
+        }
+        world.runFor(ATTACK_NANOS);
+        isOver = true;
+        world.runFor(30 * SimWorld.SECOND); // for the requests in flight
+        thieves.forEach(thief -> requests.addAll(thief.succeeded()));
+        phase("the recovery", () -> sites.forEach(this::recover));
+        phase("the restore", this::restoreBackup);
+        phase("the delay", this::strengthenAndWait);
+        phase("the failures", () -> sites.forEach(this::failDisks));
+        return new Statistics(
+                requests, contents.values().stream().mapToInt(Map::size).sum(), backups.size());
+    }
+
+    private void setUp() {
+        new Operator(home, sites.getLast(), clients, random.split(), new ControlInvariants(history))
+                .setUp();
+        home.ensure(
+                clients,
+                "create the tenant's volume",
+                state -> state.volumeNamed(TENANT_VOLUME).isPresent(),
+                api ->
+                        api.volumes.create(
+                                of(
+                                        Schemas.CreateVolume.class,
+                                        "'name':'%s','bytes':65536,'chunkBytes':65536,'pool':'pool'",
+                                        TENANT_VOLUME)));
+        insist(
+                home,
+                "raise the quota",
+                api ->
+                        api.projects.setQuotas(
+                                Tenant.PROJECT, of(Schemas.Quotas.class, "'snapshots':40")));
+        setSchedule(home, TENANT_SCHEDULE, List.of(TENANT_VOLUME), 2);
+        for (Site site : sites) {
+            while (site.state().mirrors().all().values().stream()
+                    .allMatch(mirror -> mirror.points().isEmpty())) {
+                clients.pause(SimWorld.SECOND);
+            }
+            setSchedule(site, Operator.NAME, WriteHistory.VOLUMES, 2);
+            setDelay(site, DELAY_SECONDS);
+        }
+        insist(home, "back up", api -> api.policies.run(Operator.NAME));
+        while (backups.isEmpty()) {
+            noteBackups();
+        }
+    }
+
+    private void setSchedule(Site site, String name, List<String> volumes, int keep) {
+        insist(
+                site,
+                "set schedule " + name,
+                api ->
+                        api.schedules.set(
+                                name,
+                                new Schemas.SetSchedule(
+                                        volumes, 60L, null, keep, LOCK_MINUTES * 60L)));
+    }
+
+    private void setDelay(Site site, long seconds) {
+        insist(
+                site,
+                "set the cluster lock",
+                api -> api.locks.set(new Schemas.SetLocks(null, seconds, null), Caller.UNKNOWN));
+    }
+
+    private void write(BlockClient host) {
+        WriteHistory.Write write = history.next();
+        host.submit(home.anyNode(), write.request(home.cluster().volumes().get(write.volume())));
+    }
+
+    private void noteBackups() {
+        home.attempt(clients, "list the backups", LockRun::backupIds).ifPresent(backups::addAll);
+    }
+
+    private static List<String> backupIds(Operations api) {
+        return api.backups.backups(Operator.NAME).stream().map(Schemas.VolumeBackup::id).toList();
+    }
+
+    /** Reads the locked snapshots that were never read, or all of them. */
+    private void compareContents(Site site, boolean isFinal) {
+        Map<LockInvariants.Locked, byte[]> known = Objects.requireNonNull(contents.get(site));
+        for (var each : Objects.requireNonNull(invariants.get(site)).locked()) {
+            if (isFinal) {
+                byte[] data =
+                        insist(
+                                site,
+                                LockInvariants.REDUNDANCY,
+                                "read " + each,
+                                api -> read(api, each));
+                if (!Arrays.equals(data, known.computeIfAbsent(each, _ -> data))) {
+                    throw new Violation(LockInvariants.REDUNDANCY, site + " has changed " + each);
+                }
+            } else if (!known.containsKey(each)) {
+                site.attempt(clients, "read " + each, api -> read(api, each))
+                        .ifPresent(data -> known.put(each, data));
+            }
+        }
+    }
+
+    private static byte[] read(Operations api, LockInvariants.Locked locked) {
+        SnapshotRecord snapshot =
+                Objects.requireNonNull(
+                        api.control
+                                .current()
+                                .volume(locked.volume())
+                                .layers()
+                                .snapshots()
+                                .get(locked.layer()));
+        return api.contents.read(locked.volume(), snapshot, 0, (int) snapshot.bytes());
+    }
+
+    /** Follows "After an attack" in docs/security.md, but leaves the delayed changes. */
+    private void recover(Site site) {
+        for (NodeId node : site.cluster().nodes()) {
+            if (site.state().nodes().values().stream().noneMatch(NodeRecord::takesVolumes)) {
+                insist(
+                        site,
+                        "uncordon " + node,
+                        api -> api.nodes.setState(Integer.toString(node.value()), "ACTIVE"));
+            }
+        }
+        for (var each : Objects.requireNonNull(invariants.get(site)).locked()) {
+            String clone = "recovered" + each.volume().value();
+            if (site.state().volumeNamed(clone).isEmpty()) {
+                insist(
+                        site,
+                        LockInvariants.REDUNDANCY,
+                        "clone " + each,
+                        api -> {
+                            ControlState state = api.control.current();
+                            VolumeRecord volume = state.volume(each.volume());
+                            PoolMoves.of(state, volume.id())
+                                    .ifPresent(job ->
+                                            api.jobs.change(
+                                                    Long.toString(job.id()),
+                                                    JobCommand.ChangeJob.Wish.CANCEL));
+                            return api.clones.clone(
+                                    volume.name(),
+                                    Objects.requireNonNull(
+                                                    volume.layers().snapshots().get(each.layer()))
+                                            .name(),
+                                    of(
+                                            Schemas.CloneVolume.class,
+                                            "'name':'%s','existOk':true",
+                                            clone));
+                        });
+            }
+        }
+    }
+
+    private void restoreBackup() {
+        List<String> left =
+                insist(home, LockInvariants.BACKUPS, "list the backups", LockRun::backupIds);
+        if (!left.containsAll(backups)) {
+            throw new Violation(
+                    LockInvariants.BACKUPS,
+                    "of the backups " + backups + ", there are only " + left);
+        }
+        String id = random.pick(List.copyOf(backups));
+        ControlState before = home.state();
+        String pool =
+                Objects.requireNonNull(
+                                before.pools()
+                                        .get(
+                                                before.volume(home.cluster().volumes().getFirst())
+                                                        .pool()))
+                        .name();
+        insist(
+                home,
+                LockInvariants.BACKUPS,
+                "restore " + id,
+                api ->
+                        api.restores.restore(
+                                of(
+                                        Schemas.RestoreBackup.class,
+                                        "'repository':'%s','backup':'%s','suffix':'-%s','pool':'%s'",
+                                        Operator.NAME,
+                                        id,
+                                        world.nowNanos(),
+                                        pool)));
+        while (!home.state().backups().bases().isEmpty()) {
+            clients.pause(SimWorld.SECOND);
+        }
+    }
+
+    /** What the thief has queued must not undo what the owner sets afterwards. */
+    private void strengthenAndWait() {
+        int keep = 100;
+        ControlState before = home.state();
+        setSchedule(
+                home,
+                Operator.NAME,
+                Objects.requireNonNull(before.schedules().get(Operator.NAME)).volumes().stream()
+                        .map(before::volume)
+                        .filter(volume -> !volume.isTrashed())
+                        .map(VolumeRecord::name)
+                        .toList(),
+                keep);
+        setDelay(home, 2 * DELAY_SECONDS);
+        for (int i = 0; i < DELAY_SECONDS / 60 + 2; i++) {
+            home.cluster()
+                    .log()
+                    .applySurely(
+                            new LockCommand.AdvanceLockClock(
+                                    home.state().locks().clockMillis(), 60_000));
+        }
+        SnapshotSchedule schedule = home.state().schedules().get(Operator.NAME);
+        LockSettings settings = home.state().locks().settings();
+        if (schedule == null
+                || schedule.keep() != keep
+                || settings.delaySeconds() != 2 * DELAY_SECONDS) {
+            throw new Violation(
+                    LockInvariants.DELAYS,
+                    "a delayed change has left " + schedule + " and " + settings);
+        }
+    }
+
+    /** Fails all disks of as many nodes as every locked snapshot must survive. */
+    private void failDisks(Site site) {
+        LockInvariants checks = Objects.requireNonNull(invariants.get(site));
+        int failures =
+                checks.locked().stream()
+                        .mapToInt(LockInvariants.Locked::failures)
+                        .min()
+                        .orElseThrow();
+        while (checks.locked().stream().anyMatch(each -> checks.holders(each).size() <= failures)) {
+            clients.pause(SimWorld.SECOND);
+        }
+        checks.holders(random.pick(checks.locked())).stream()
+                .limit(failures)
+                .forEach(node ->
+                        site.cluster().disksOf(node).forEach(disk -> disk.fail("I/O error")));
+        compareContents(site, true);
+    }
+
+    private <T> T insist(Site site, String what, Function<Operations, T> request) {
+        return insist(site, "liveness", what, request);
+    }
+
+    /** Repeats a request, since a command can be lost at any time. */
+    private <T> T insist(
+            Site site, String invariant, String what, Function<Operations, T> request) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return site.call(clients, request);
+            } catch (ControlException e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw new Violation(
+                            invariant, site + " cannot " + what + ": " + e.getMessage());
+                }
+                clients.pause(SimWorld.SECOND);
+            }
+        }
+    }
+
+    private void repeat(long pauseNanosMax, Runnable step) {
+        clients.start(
+                "a workload",
+                () -> {
+                    while (!isOver) {
+                        step.run();
+                        clients.pause(random.between(0, pauseNanosMax));
+                    }
+                });
+    }
+
+    private void phase(String name, Runnable work) {
+        world.trace("--- %s", name);
+        var isDone = new AtomicBoolean();
+        clients.start(
+                name,
+                () -> {
+                    work.run();
+                    isDone.set(true);
+                });
+        if (!world.runUntil(isDone::get, PHASE_NANOS_MAX)) {
+            throw new Violation("liveness", name + " did not end");
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.ashlar.simulation.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.simulation.check.Violation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What locks promise holds whatever an administrator's token does. */
+final class LockRunTest {
+    private static final int SEEDS_DEFAULT = 4;
+    private static final int MUTANT_SEEDS_MAX = 12;
+
+    @Test
+    @Tag("long")
+    void invariantsHoldAgainstAHostileAdministrator() throws IOException {
+        Long only = Long.getLong("sim.seed");
+        long first = only == null ? 1 : only;
+        long last = only == null ? Long.getLong("sim.controlSeeds", SEEDS_DEFAULT) : only;
+        for (long seed = first; seed <= last; seed++) {
+            LockRun.Statistics run = execute(seed, only != null);
+            System.out.printf(
+                    "locks: seed %d, %d kinds of requests applied, %d snapshots and %d backups checked%n",
+                    seed, run.requests().size(), run.snapshots(), run.backups());
+            assertThat(run.requests()).hasSizeGreaterThan(20);
+            assertThat(run.snapshots()).isGreaterThan(8);
+        }
+    }
+
+    private static LockRun.Statistics execute(long seed, boolean isTraced) throws IOException {
+        var run = new LockRun(seed, null, isTraced);
+        try {
+            return run.execute();
+        } catch (RuntimeException | AssertionError e) {
+            throw new AssertionError("bin/test sim --program locks --seed " + seed, e);
+        } finally {
+            if (isTraced) {
+                Path directory = Files.createDirectories(Path.of("target", "simulation"));
+                System.out.println(
+                        "trace in "
+                                + Files.write(
+                                                directory.resolve("locks-" + seed + ".trace"),
+                                                run.trace())
+                                        .toAbsolutePath());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("mutants")
+    void everyMutantIsCaught(LockMutant mutant) {
+        long seed =
+                LongStream.rangeClosed(1, MUTANT_SEEDS_MAX)
+                        .filter(each -> isCaught(mutant, each))
+                        .findFirst()
+                        .orElse(0);
+        System.out.printf("%-22s %3d seeds%n", mutant, seed);
+        assertThat(seed).as("the first seed that violates " + mutant.invariant()).isPositive();
+    }
+
+    private static boolean isCaught(LockMutant mutant, long seed) {
+        try {
+            new LockRun(seed, mutant, false).execute();
+            return false;
+        } catch (Violation violation) {
+            return violation.invariant().equals(mutant.invariant());
+        }
+    }
+}
