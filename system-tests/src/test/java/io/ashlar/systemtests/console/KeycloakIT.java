@@ -127,8 +127,7 @@ final class KeycloakIT {
             browser.clearCookies();
             browser.open(Files.readString(output).split(" ", -1)[1]);
             enterPassword(name);
-            browser.await("it asks for consent", () -> !browser.all("[name=accept]").isEmpty());
-            browser.all("[name=accept]").getFirst().click();
+            browser.click("Yes");
             assertThat(login.waitFor(TIMEOUT)).isTrue();
             assertThat(login.exitValue()).as(Files.readString(errors)).isZero();
         } finally {
