@@ -58,7 +58,7 @@ final class HostileAdministrator {
             case 0, 1, 2 -> changeVolume(volume());
             case 3, 4, 5 -> changeSnapshot(volume());
             case 6, 7 -> changeNode(random.pick(site.cluster().nodes()));
-            case 8, 9 -> changePool(random.pick(POOLS));
+            case 8, 9 -> changePool(random.chance(0.5) ? POOLS.getFirst() : random.pick(POOLS));
             case 10 -> changeJob();
             case 11 -> changeBackups(random.pick(List.of(Operator.NAME, Operator.NAME, "other")));
             case 12 -> changeMirror(Operator.NAME);

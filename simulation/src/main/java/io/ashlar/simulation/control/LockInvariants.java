@@ -97,10 +97,12 @@ final class LockInvariants {
                 >= LockRun.LOCK_MINUTES * 60_000L;
     }
 
+    /** A pool may have been given more replicas than its groups have yet. */
     private static int failuresSurvived(ControlState state, VolumeId volume) {
         Pool pool = Objects.requireNonNull(state.pools().get(state.volume(volume).pool()));
+        int replicas = Math.min(pool.replicas(), holders(state, volume).size());
         return Math.min(
-                pool.replicas() - 1,
+                replicas - 1,
                 pool.coding().code().map(ErasureCode::parity).orElse(Integer.MAX_VALUE));
     }
 
@@ -145,8 +147,11 @@ final class LockInvariants {
 
     /** The members of the smallest group of a snapshot's pool. */
     List<NodeId> holders(Locked snapshot) {
-        ControlState state = site.state();
-        return state.groupsOf(state.volume(snapshot.volume).pool()).stream()
+        return holders(site.state(), snapshot.volume);
+    }
+
+    private static List<NodeId> holders(ControlState state, VolumeId volume) {
+        return state.groupsOf(state.volume(volume).pool()).stream()
                 .map(group -> List.copyOf(group.members().keySet()))
                 .min(Comparator.comparingInt(List::size))
                 .orElseThrow();

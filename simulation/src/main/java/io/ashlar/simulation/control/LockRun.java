@@ -139,7 +139,9 @@ public final class LockRun {
             repeat(2 * SimWorld.SECOND, checks::onTick);
             repeat(2 * SimWorld.SECOND, () -> compareContents(site, false));
             thieves.add(new HostileAdministrator(site, clients, random.split()));
-            repeat(site == home ? SimWorld.SECOND : 3 * SimWorld.SECOND, thieves.getLast()::step);
+            repeat(
+                    site == home ? SimWorld.SECOND / 2 : 2 * SimWorld.SECOND,
+                    thieves.getLast()::step);
         }
         world.runFor(ATTACK_NANOS);
         isOver = true;
@@ -180,6 +182,14 @@ public final class LockRun {
             }
             setSchedule(site, Operator.NAME, WriteHistory.VOLUMES, 2);
             setDelay(site, DELAY_SECONDS);
+        }
+        // A volume without a locked snapshot may be deleted.
+        for (Site site : sites) {
+            while (!site.state().schedules().values().stream()
+                    .flatMap(schedule -> schedule.volumes().stream())
+                    .allMatch(site.state().locks().snapshots()::containsKey)) {
+                clients.pause(SimWorld.SECOND);
+            }
         }
         insist(home, "back up", api -> api.policies.run(Operator.NAME));
         while (backups.isEmpty()) {

@@ -300,12 +300,15 @@ public enum ControlFlaw {
         }
     },
 
-    /** A pool with locked snapshots can be given fewer replicas. */
+    /** A change of a pool's replicas leaves only its minimum, although snapshots are locked. */
     REPLICAS_UNLOCKED {
         @Override
         Result apply(ControlState state, long index, Command command) {
-            if (command instanceof AccessCommand.Administer(_, ClusterCommand.SetReplicas _)) {
-                Result result = NONE.apply(state.withLocks(LockBook.EMPTY), index, command);
+            if (command instanceof AccessCommand.Administer(_, ClusterCommand.SetReplicas set)) {
+                var fewer =
+                        new ClusterCommand.SetReplicas(
+                                set.pool(), set.inSyncMin(), set.inSyncMin());
+                Result result = NONE.apply(state.withLocks(LockBook.EMPTY), index, fewer);
                 return new Result(result.state().withLocks(state.locks()), result.outcome());
             }
             return NONE.apply(state, index, command);
