@@ -98,7 +98,8 @@
 
 (deftest log-entries-need-an-explanation
   (let [raft "T ERROR [t] RaftServer: failed\norg.apache.ratis.protocol.exceptions.ServerNotReadyException: x\n\tat a.B.c"
-        device "T ERROR [t] Failure: d1 failed and takes no more I/O: fsync"]
+        device "T ERROR [t] Failure: d1 failed and takes no more I/O: fsync"
+        hung "T ERROR [t] Resignation: 1.4: leaving the group: device d1 has stopped completing writes"]
     (are [expected log] (= expected (validity :logs :logs {1 log}))
       true "T WARN  [t] Leases: node 2 is silent\nT INFO  [t] Main: no ERROR here"
       true raft
@@ -107,6 +108,10 @@
       false (str raft "\nT ERROR [t] BlockRepair: 1.0: no member has an intact copy of c")
       false "T WARN  [t] X: odd\r\njava.lang.IllegalStateException\r\n\tat a.B.c\r\n"
       false "T INFO  [t] Main: ready\n# A fatal error has been detected by the Java Runtime Environment"
+      false hung
+      false device)
+    (are [expected log] (= expected (validity :logs :logs {1 log} :history (histories/history (fault :hung-disk 0 1 true))))
+      true hung
       false device)
     (is (true? (validity :logs :logs {1 device} :history (histories/history (fault :power-loss 0 1 true)))))
     (is (true? (validity :logs

@@ -35,6 +35,9 @@
    {:reason "a device failed or was full"
     :after disk-faults
     :pattern #"\A.*(?:failed and takes no more I/O|is taken out: |: leaving the group: )"}
+   {:reason "a device hung for so long that its replicas left their groups"
+    :after #{:hung-disk}
+    :pattern #"\A.*: leaving the group: device \S+ has stopped completing writes"}
    {:reason "the metadata disk failed or was full"
     :after (disj disk-faults :bit-flip :lose-disks)
     :pattern #"Input/output error|No space left on device|Read-only file system"}])
