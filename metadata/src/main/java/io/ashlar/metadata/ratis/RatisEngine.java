@@ -446,7 +446,7 @@ public final class RatisEngine implements ConsensusEngine {
             case RECONNECT -> {
                 LOG.warn(
                         "the Raft log of {} is stuck at index {} while the cluster commits"
-                                + " entries; check that the leader reaches {}",
+                                + " entries; check its metadata disk, and that the leader reaches {}",
                         config.node(),
                         committed,
                         config.raftAddress());
