@@ -113,15 +113,21 @@ public final class Fabric implements AutoCloseable {
         inside("addr add " + at(FIRST_NODE + node - 1) + " dev " + BRIDGE);
     }
 
-    /** Drops what is sent to one TCP port of a node, until the result is closed. */
-    public AutoCloseable block(int node, int port) throws IOException, InterruptedException {
+    /** Drops what is sent to TCP ports of a node, until the result is closed. */
+    public AutoCloseable block(int node, int... ports) throws IOException, InterruptedException {
         // The nodes' addresses are local, and the rule for local addresses comes first by default.
         inside("rule add priority 100 lookup local");
         inside("rule del priority 0");
         String address = NETWORK + (FIRST_NODE + node - 1);
-        inside("rule add priority 10 to %s ipproto 6 dport %d blackhole".formatted(address, port));
+        for (int port : ports) {
+            inside(
+                    "rule add priority 10 to %s ipproto 6 dport %d blackhole"
+                            .formatted(address, port));
+        }
         return () -> {
-            inside("rule del priority 10");
+            for (int _ : ports) {
+                inside("rule del priority 10");
+            }
             inside("rule add priority 0 lookup local");
             inside("rule del priority 100");
         };

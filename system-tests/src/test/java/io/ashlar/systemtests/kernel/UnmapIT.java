@@ -9,6 +9,7 @@ import io.ashlar.systemtests.guest.Fabric;
 import io.ashlar.systemtests.iscsi.IscsiSession;
 import io.ashlar.systemtests.iscsi.ScsiCommand;
 import io.ashlar.systemtests.iscsi.ScsiResult;
+import io.ashlar.systemtests.iscsi.SessionLost;
 import io.ashlar.systemtests.iscsi.SessionOptions;
 import io.ashlar.systemtests.nvme.NvmeController;
 import java.io.IOException;
@@ -133,9 +134,14 @@ final class UnmapIT {
         }
 
         private boolean succeeds(ScsiCommand command) throws Exception {
-            ScsiResult result = session.execute(command, TIMEOUT);
-            while (result.senseKey() == ScsiResult.UNIT_ATTENTION) {
-                result = session.execute(command, TIMEOUT);
+            ScsiResult result;
+            try {
+                do {
+                    result = session.execute(command, TIMEOUT);
+                } while (result.senseKey() == ScsiResult.UNIT_ATTENTION);
+            } catch (SessionLost e) {
+                System.out.println(volume + ": " + command + ": " + e);
+                return false;
             }
             if (!result.isGood()) {
                 System.out.println(volume + ": " + command + ": " + result);
@@ -169,22 +175,19 @@ final class UnmapIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aNodeWithAStaleViewGivesNoAccess(boolean isOwner) throws Exception {
-        cluster.awaitHealthy();
-        int leader = cluster.api(1).status().path("leader").asInt();
-        int stale = leader % DevCluster.NODES + 1;
-        NodeApi api = cluster.api(leader);
-        List<Attachment> attachments = new ArrayList<>();
         // A deposed owner takes seconds to refuse a command, and the losses do not differ there.
         for (Loss loss : isOwner ? List.of(Loss.UNMAP, Loss.DELETE) : List.of(Loss.values())) {
+            // One outage for each, because the stale node soon closes all its sessions.
+            cluster.awaitHealthy();
+            int leader = cluster.api(1).status().path("leader").asInt();
+            int stale = leader % DevCluster.NODES + 1;
+            NodeApi api = cluster.api(leader);
             String volume = (isOwner ? "owner" : "ingress") + loss.ordinal();
-            Attachment attachment = new Attachment(loss, volume, api, stale);
-            attachments.add(attachment);
-            cluster.own(isOwner ? stale : leader, volume);
-            Waiting.until("access to " + volume, TIMEOUT, () -> attachment.access(OLD).size() == 4);
-        }
-        try (AutoCloseable _ = fabric.block(stale, RAFT_PORT)) {
-            for (Attachment attachment : attachments) {
-                try (attachment) {
+            try (Attachment attachment = new Attachment(loss, volume, api, stale)) {
+                cluster.own(isOwner ? stale : leader, volume);
+                Waiting.until(
+                        "access to " + volume, TIMEOUT, () -> attachment.access(OLD).size() == 4);
+                try (AutoCloseable _ = fabric.block(stale, RAFT_PORT)) {
                     api.change("DELETE", attachment.removal(), "");
                     checkFenced(attachment, leader);
                 }
