@@ -24,8 +24,8 @@
                      (Duration/ofMillis 500) (Duration/ofSeconds 5) (Duration/ofSeconds 30)))
 
 (def ^:private keep-alive-seconds
-  "As docs/hosts.md recommends: noop_out_timeout plus replacement_timeout, and --keep-alive-tmo."
-  {:iscsi 7 :nvme 5})
+  "As docs/hosts.md recommends: noop_out_timeout plus fast_io_fail_tmo, and --keep-alive-tmo."
+  {:iscsi 3 :nvme 5})
 
 (defn- timeouts
   "Those of Linux with the recommended settings, unless the host is impatient."
