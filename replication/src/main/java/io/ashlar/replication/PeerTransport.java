@@ -89,6 +89,11 @@ public interface PeerTransport {
      */
     default void probe(NodeId to, boolean isFullSize) {}
 
+    /** Whether the event loop that exchanges data with a node has yet to send the last probe. */
+    default boolean isProbeLate(NodeId to) {
+        return false;
+    }
+
     /** What arrives from a node that calls {@link #probe}. */
     default Reception reception(NodeId from) {
         return new Reception(0, false);

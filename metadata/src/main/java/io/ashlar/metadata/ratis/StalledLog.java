@@ -28,9 +28,6 @@ final class StalledLog {
     /** A transfer that fails blocks all changes for half of this. */
     private static final long RETRY_MILLIS = 10_000;
 
-    /** With the silence that makes a node lack Raft, this is the limit of a hung SSD. */
-    private static final long FOLLOWER_GRACE_MILLIS = 300;
-
     private final RaftServer.Division division;
     private final Appenders appenders;
     private final LongSupplier committedElsewhere;
@@ -51,7 +48,7 @@ final class StalledLog {
      * that a majority has stored. Thread-safe.
      */
     long silenceNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(Math.max(0, behindMillis - FOLLOWER_GRACE_MILLIS));
+        return TimeUnit.MILLISECONDS.toNanos(behindMillis);
     }
 
     /** Call often. Returns the voter that should lead instead, if any. */

@@ -62,6 +62,7 @@ import io.ashlar.metadata.locks.LockSettings;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.machine.Fixture;
 import io.ashlar.metadata.model.Command;
+import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.model.SortedMaps;
@@ -536,6 +537,7 @@ final class SnapshotHistory {
     private static Snapshot withFormatVersion4(Snapshot snapshot) {
         ControlState state = snapshot.state();
         state = state.withVersions(state.versions().withActive(4));
+        state = state.withAdministration(state.administration().with(FailoverMode.FAST));
         Pool coded =
                 state.pools().values().stream()
                         .filter(pool -> pool.coding().isActive())

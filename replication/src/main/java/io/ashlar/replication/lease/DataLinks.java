@@ -13,6 +13,7 @@ import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PeerTransport.Reception;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.wire.LeaseMessage.Signal;
 import io.ashlar.replication.wire.LeaseMessage.SilentData;
 import java.util.List;
 import java.util.Map;
@@ -147,11 +148,26 @@ public final class DataLinks {
         }
         for (NodeRecord server : state.servers()) {
             if (!server.id().equals(self)) {
+                if (transport.isProbeLate(server.id())) {
+                    onProbesLate(server.id());
+                    transport.send(Lane.LIVENESS, server.id(), Signal.PROBES_LATE);
+                }
                 transport.probe(server.id(), isFullSize);
             }
         }
         if (!silentPeers().isEmpty()) {
             report();
+        }
+    }
+
+    /**
+     * Restarts the test of a link, because the event loop at either end is busy. It then neither
+     * sends nor reads probes, whatever the state of the link.
+     */
+    public synchronized void onProbesLate(NodeId other) {
+        Peer peer = peers.get(other);
+        if (peer != null) {
+            peer.steadyNanos = clock.nanos();
         }
     }
 

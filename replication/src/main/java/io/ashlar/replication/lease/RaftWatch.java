@@ -4,6 +4,7 @@ import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.engine.LeaderContact;
+import io.ashlar.replication.wire.LeaseMessage.Signal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +21,12 @@ import org.slf4j.LoggerFactory;
 public final class RaftWatch {
     private static final Logger LOG = LoggerFactory.getLogger(RaftWatch.class);
 
-    /** The longest interval of Raft's heartbeats. */
-    private static final long ASK_AFTER_NANOS = 500_000_000L;
+    /** Raft's heartbeats are 0.5 s apart, and a busy node handles them late. */
+    private static final long SILENCE_NANOS_MAX = 1_100_000_000L;
 
-    private static final long SILENCE_NANOS_MAX = 700_000_000L;
+    /** One poll earlier, so that the leader's answer is there in time. */
+    private static final long ASK_AFTER_NANOS = 850_000_000L;
+
     private static final long POLL_NANOS_MIN = 200_000_000L;
     private static final long QUESTION_VALID_NANOS = 600_000_000L;
 
@@ -34,6 +37,7 @@ public final class RaftWatch {
     private final Clock clock;
     private final MetadataClient metadata;
     private final Map<NodeId, Long> askedNanos = new HashMap<>();
+    private final Map<NodeId, Long> unconnectedNanos = new HashMap<>();
     private LeaderContact contact = LeaderContact.FOLLOWING;
     private long polledNanos;
     private long contactNanos;
@@ -72,14 +76,18 @@ public final class RaftWatch {
     /**
      * Updates the verdict. Called before each heartbeat.
      *
-     * @return whether to ask all nodes for a leader
+     * @return the question for a leader, to send to all nodes
      */
-    public boolean poll() {
+    public Optional<Signal> poll() {
         long now = clock.nanos();
         if (!isDue(now)) {
-            return false;
+            return Optional.empty();
         }
-        return update(metadata.leaderContact(), now);
+        LeaderContact present = metadata.leaderContact();
+        return update(present, now)
+                ? Optional.of(
+                        present.canConnect() ? Signal.LEADER_WANTED : Signal.LEADER_UNREACHABLE)
+                : Optional.empty();
     }
 
     private synchronized boolean isDue(long now) {
@@ -95,7 +103,10 @@ public final class RaftWatch {
         boolean isSilent = now - contactNanos > SILENCE_NANOS_MAX;
         hasContact = !isSilent;
         isUnreachableLeader =
-                present.isLeader() && !isSilent && present.canConnect() && isAskedByMajority(now);
+                present.isLeader()
+                        && !isSilent
+                        && present.canConnect()
+                        && isMajority(unconnectedNanos, now);
         if (present.isLeader() && (isSilent || isUnreachableLeader)) {
             evidenceNanos = now;
         }
@@ -122,27 +133,34 @@ public final class RaftWatch {
         lacksRaft = lacks;
     }
 
-    private boolean isAskedByMajority(long now) {
-        askedNanos.values().removeIf(asked -> now - asked > QUESTION_VALID_NANOS);
-        if (askedNanos.isEmpty()) {
+    private boolean isMajority(Map<NodeId, Long> questionNanos, long now) {
+        questionNanos.values().removeIf(asked -> now - asked > QUESTION_VALID_NANOS);
+        if (questionNanos.isEmpty()) {
             return false;
         }
         List<NodeId> voters = metadata.voters();
-        return 2 * voters.stream().filter(askedNanos::containsKey).count() > voters.size();
+        return 2 * voters.stream().filter(questionNanos::containsKey).count() > voters.size();
     }
 
     /**
      * Records that a node misses the leader.
      *
+     * @param canConnect false if that is because it cannot connect. Only such nodes show that this
+     *     leader is unreachable: a node may also be late or deaf
      * @return whether to answer. If a majority misses this leader, the fault is not theirs
      */
-    public synchronized boolean onLeaderWanted(NodeId from) {
+    public synchronized boolean onLeaderWanted(NodeId from, boolean canConnect) {
         if (!contact.isLeader()) {
             return false;
         }
         long now = clock.nanos();
         askedNanos.put(from, now);
-        return !lacksRaft && now - polledNanos < QUESTION_VALID_NANOS && !isAskedByMajority(now);
+        if (!canConnect) {
+            unconnectedNanos.put(from, now);
+        }
+        return !lacksRaft
+                && now - polledNanos < QUESTION_VALID_NANOS
+                && !isMajority(askedNanos, now);
     }
 
     /**

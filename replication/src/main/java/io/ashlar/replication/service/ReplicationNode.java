@@ -475,8 +475,8 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
         TimerChoice.Announcement choice = timerChoice.update(environment.metadata().state());
         boolean hasSignals =
                 environment.metadata().state().versions().active() >= Signal.FORMAT_VERSION;
-        if (hasSignals && environment.raft().poll()) {
-            sendToOthers(nodes, Signal.LEADER_WANTED);
+        if (hasSignals) {
+            environment.raft().poll().ifPresent(question -> sendToOthers(nodes, question));
         }
         boolean isIsolated = environment.isIsolated();
         boolean isReleased =
@@ -607,8 +607,11 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
 
         private void onSignal(ProcessId from, Signal signal) {
             switch (signal) {
-                case LEADER_WANTED -> {
-                    if (environment.raft().onLeaderWanted(from.node())) {
+                case PROBES_LATE -> dataLinks.onProbesLate(from.node());
+                case LEADER_WANTED, LEADER_UNREACHABLE -> {
+                    if (environment
+                            .raft()
+                            .onLeaderWanted(from.node(), signal == Signal.LEADER_WANTED)) {
                         environment
                                 .transport()
                                 .send(Lane.LIVENESS, from.node(), Signal.LEADER_WORKS);

@@ -41,6 +41,7 @@ final class OutgoingStream {
     private volatile @Nullable Established established;
 
     private volatile boolean isProbed;
+    private volatile boolean isProbeQueued;
 
     private @Nullable OutgoingConnection connection;
     private Shard.@Nullable Cancellable retry;
@@ -90,8 +91,16 @@ final class OutgoingStream {
         isProbed = true;
         Established now = established;
         if (now != null) {
-            runOnLoop(() -> now.connection.probe(isFullSize));
+            isProbeQueued = true;
+            runOnLoop(() -> {
+                isProbeQueued = false;
+                now.connection.probe(isFullSize);
+            });
         }
+    }
+
+    boolean isProbeLate() {
+        return isProbeQueued;
     }
 
     boolean isProbed() {

@@ -377,6 +377,13 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
     }
 
     @Override
+    public boolean isProbeLate(NodeId to) {
+        Started parts = started;
+        OutgoingStream stream = parts == null ? null : stream(parts, Lane.DATA, to);
+        return stream != null && stream.isProbeLate();
+    }
+
+    @Override
     public Reception reception(NodeId from) {
         Started parts = started;
         if (parts == null) {

@@ -15,7 +15,7 @@ import java.util.List;
 /** A lease message between two processes, on the liveness lane. */
 public sealed interface LeaseMessage extends PeerMessage {
     int FIRST_TYPE = 0x0201;
-    int LAST_TYPE = 0x020B;
+    int LAST_TYPE = 0x020D;
 
     /**
      * A heartbeat, which requests a reply.
@@ -260,12 +260,16 @@ public sealed interface LeaseMessage extends PeerMessage {
 
     /** A message without a body. */
     enum Signal implements LeaseMessage {
-        /** The sender has no contact with a Raft leader, or cannot connect to it. */
+        /** The sender does not hear a Raft leader. */
         LEADER_WANTED(0x0209),
         /** The answer of a leader that has a majority. */
         LEADER_WORKS(0x020A),
         /** The sender holds no lease from any earlier heartbeat, and its read leases have ended. */
-        LEASES_RELEASED(0x020B);
+        LEASES_RELEASED(0x020B),
+        /** The sender hears the Raft leader, and cannot connect to it. */
+        LEADER_UNREACHABLE(0x020C),
+        /** The sender's event loop is late with its probes to the receiver. */
+        PROBES_LATE(0x020D);
 
         public static final int FORMAT_VERSION = 4;
 

@@ -6,8 +6,11 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.engine.LeaderContact;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Through which leader a takeover may be requested (docs/protocol.md, "Nodes without Raft"). */
 final class RaftWatchTest {
@@ -30,9 +33,31 @@ final class RaftWatchTest {
 
     @Test
     void aSilentLeaderDoesNotCount() {
-        poll(LeaderContact.NO_LEADER, 4);
+        poll(LeaderContact.NO_LEADER, 5);
         assertThat(watch.hasLeaderBesides(OTHER)).isFalse();
         assertThat(watch.lacksRaft()).as("without evidence that others have Raft").isFalse();
+    }
+
+    @Test
+    void aLateHeartbeatDoesNotIsolateTheLeader() {
+        poll(new LeaderContact(true, 0, true), 1);
+        for (int polls = 1; polls <= 4; polls++) {
+            poll(new LeaderContact(true, polls * POLL_NANOS, true), 1);
+            assertThat(watch.lacksRaft()).isFalse();
+        }
+        poll(new LeaderContact(true, 5 * POLL_NANOS, true), 1);
+        assertThat(watch.lacksRaft()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLeaderIsUnreachableOnlyIfAMajorityCannotConnect(boolean canConnect) {
+        // Protects a healthy leader with one deaf follower and one that is late.
+        poll(new LeaderContact(true, 0, true), 1);
+        watch.onLeaderWanted(LEADER, canConnect);
+        watch.onLeaderWanted(OTHER, canConnect);
+        poll(new LeaderContact(true, 0, true), 1);
+        assertThat(watch.isUnreachableLeader()).isEqualTo(!canConnect);
     }
 
     private void poll(LeaderContact present, int times) {
@@ -43,12 +68,15 @@ final class RaftWatchTest {
         }
     }
 
-    /** A follower's watch asks only for its contact. */
+    /** The watch asks only for its contact and the voters. */
     private MetadataClient metadata() {
         return (MetadataClient)
                 Proxy.newProxyInstance(
                         getClass().getClassLoader(),
                         new Class<?>[] {MetadataClient.class},
-                        (_, _, _) -> contact);
+                        (_, method, _) ->
+                                method.getName().equals("voters")
+                                        ? List.of(SELF, LEADER, OTHER)
+                                        : contact);
     }
 }

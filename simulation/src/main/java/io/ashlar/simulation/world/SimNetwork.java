@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -111,6 +112,11 @@ public final class SimNetwork {
         SimTransport transport = new SimTransport(this, process);
         transports.put(process.id().node(), transport);
         return transport;
+    }
+
+    /** Makes a node's data loops too busy to send or read probes for a while. */
+    public void delayProbes(NodeId node, long nanos) {
+        Objects.requireNonNull(transports.get(node)).delayProbes(nanos);
     }
 
     Iterable<NodeId> nodes() {

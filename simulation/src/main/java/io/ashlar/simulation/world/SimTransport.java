@@ -41,6 +41,7 @@ public final class SimTransport implements PeerTransport {
     private long lastNumber;
     private long sentCount;
     private boolean started;
+    private long busyUntilNanos;
     private long budgetBytes = Integer.MAX_VALUE;
     private long backlogNanos;
 
@@ -92,12 +93,24 @@ public final class SimTransport implements PeerTransport {
     public void probe(NodeId to, boolean isFullSize) {
         probed.add(to);
         SimStream stream = outgoing(Lane.DATA).get(to);
-        if (stream != null) {
+        if (stream != null && !isProbeLate(to)) {
             stream.probe(isFullSize);
         }
     }
 
+    void delayProbes(long nanos) {
+        busyUntilNanos = network.world().nowNanos() + nanos;
+    }
+
+    @Override
+    public boolean isProbeLate(NodeId to) {
+        return network.world().nowNanos() < busyUntilNanos;
+    }
+
     void onProbe(NodeId from) {
+        if (isProbeLate(from)) {
+            return;
+        }
         probeArrivalNanos.put(from, network.world().nowNanos());
         handshakesSinceProbe.remove(from);
     }

@@ -123,6 +123,17 @@ final class BrokenDataLaneTest {
                 .hasMessageContaining("members");
     }
 
+    @Test
+    void aBusyEventLoopIsNoBrokenLink() {
+        start(1, Shape.THREE.cluster, PgRules.ALL);
+        var before = group();
+        cluster.network().delayProbes(before.primary(), FAULT_NANOS);
+
+        longestPause(servers.subList(0, 2), () -> assertThat(isolated()).isEmpty());
+
+        assertThat(group()).isEqualTo(before);
+    }
+
     private void breakPrimary(long seed, Shape shape, Fault fault, PgRules rules) {
         start(seed, shape.cluster, rules);
         NodeId faulty = group().primary();
