@@ -67,18 +67,18 @@ public final class Authenticator {
         }
         String secret = request.bearer().orElseThrow(() -> refusal("the request has no token"));
         String hash = Secrets.hash(secret);
+        String user = Person.withoutId(request.user);
         if (JoinToken.isJoinToken(secret)) {
             String creator = joinTokens.check(hash).createdBy();
-            return new Caller(request.address, request.user, creator, new Caller.ToJoin(hash));
+            return new Caller(request.address, user, creator, new Caller.ToJoin(hash));
         }
         if (hash.equals(security.localTokenHash())) {
-            return new Caller(
-                    request.address, request.user, localRoot(), new Caller.ByRole(Role.ADMIN));
+            return new Caller(request.address, user, localRoot(), new Caller.ByRole(Role.ADMIN));
         }
         ApiToken token = find(secret, hash);
         return new Caller(
                 request.address,
-                SsoSessions.personOf(token).orElse(request.user),
+                SsoSessions.personOf(token).orElse(user),
                 token.name(),
                 new Caller.ByRole(token.role(), hash));
     }

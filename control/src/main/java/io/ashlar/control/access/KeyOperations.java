@@ -21,7 +21,6 @@ import io.ashlar.control.core.LocalKeys;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.metadata.access.AccessCommand;
-import io.ashlar.metadata.access.SsoSettings;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -377,12 +376,11 @@ public final class KeyOperations {
         if (old == null || old.key().equals(newest)) {
             return 0;
         }
+        String purpose = state.access().sso().orElseThrow().secretPurpose();
         byte[] secret =
-                keys.open(SsoSettings.SECRET_PURPOSE, old)
+                keys.open(purpose, old)
                         .orElseThrow(() -> unreadable("the client secret", Optional.of(old.key())));
-        submit(
-                new AccessCommand.ResealClientSecret(
-                        old, keys.seal(SsoSettings.SECRET_PURPOSE, secret)));
+        submit(new AccessCommand.ResealClientSecret(old, keys.seal(purpose, secret)));
         return 1;
     }
 

@@ -199,7 +199,8 @@ final class OidcProvider {
         });
         request.setHeader("Content-Type", "application/x-www-form-urlencoded");
         request.setBody(URLUtils.serializeParameters(form));
-        return connection.send(request);
+        ProviderConnection.Answer answer = connection.send(request);
+        return answer.isSuccess() ? answer : clientSecret.map(answer::without).orElse(answer);
     }
 
     private Map<String, Object> accepted(ProviderConnection.Answer answer) {

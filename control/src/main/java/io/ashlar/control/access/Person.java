@@ -40,7 +40,12 @@ record Person(String issuer, String subject, Map<String, Object> claims) {
     /** For the audit log. */
     String label(int lengthMax) {
         String id = idSuffix();
-        return ChangeRequest.printable(name().replace('#', '?'), lengthMax - id.length()) + id;
+        return ChangeRequest.printable(withoutId(name()), lengthMax - id.length()) + id;
+    }
+
+    /** For a name that someone has chosen, which must not pass for a {@link #label}. */
+    static String withoutId(String name) {
+        return name.replace('#', '?');
     }
 
     private boolean hasVerifiedEmail() {

@@ -11,8 +11,10 @@ import io.ashlar.metadata.access.SsoSettings;
 import io.ashlar.metadata.model.Names;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -49,6 +51,19 @@ final class ProviderConnection {
             return status >= HTTPResponse.SC_SERVER_ERROR
                     || status == TOO_MANY_REQUESTS
                     || error().matches("|temporarily_unavailable|server_error");
+        }
+
+        /** A failure may quote the request, and is shown to people who have not signed in. */
+        Answer without(String secret) {
+            String encoded = URLEncoder.encode(secret, StandardCharsets.UTF_8);
+            Map<String, Object> masked = new HashMap<>(json);
+            masked.replaceAll((name, value) -> {
+                String text = String.valueOf(value);
+                String rest = text.replace(secret, "***").replace(encoded, "***");
+                boolean isCode = name.equals("error") && text.matches("[a-z_]+");
+                return isCode || rest.equals(text) ? value : rest;
+            });
+            return new Answer(status, masked);
         }
 
         /** In the provider's own words, which Microsoft Graph nests in an object. */

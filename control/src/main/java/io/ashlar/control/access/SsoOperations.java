@@ -115,7 +115,11 @@ public final class SsoOperations {
                         Objects.requireNonNullElse(request.scopes(), List.<String>of()).stream()
                                 .map(scope -> Objects.requireNonNullElse(scope, ""))
                                 .toList(),
-                        clientSecret(request));
+                        Optional.empty());
+        settings =
+                clientSecret(request, settings.secretPurpose())
+                        .map(settings::with)
+                        .orElse(settings);
         Command command = new AccessCommand.SetSso(Optional.of(settings));
         control.check(command);
         call(settings, provider -> provider);
@@ -124,7 +128,7 @@ public final class SsoOperations {
     }
 
     /** A secret that is kept must not go to another provider. */
-    private Optional<Sealed> clientSecret(Schemas.SsoSettings request) {
+    private Optional<Sealed> clientSecret(Schemas.SsoSettings request, String purpose) {
         String secret = request.clientSecret();
         if (secret != null) {
             if (!secret.matches("[ -~]{1," + SECRET_MAX + "}")) {
@@ -133,10 +137,7 @@ public final class SsoOperations {
                         "give 1 to " + SECRET_MAX + " printable ASCII characters");
             }
             return Optional.of(
-                    keys.shared()
-                            .seal(
-                                    SsoSettings.SECRET_PURPOSE,
-                                    secret.getBytes(StandardCharsets.US_ASCII)));
+                    keys.shared().seal(purpose, secret.getBytes(StandardCharsets.US_ASCII)));
         }
         if (!Boolean.TRUE.equals(request.hasClientSecret())) {
             return Optional.empty();
@@ -145,9 +146,7 @@ public final class SsoOperations {
                 control.current()
                         .access()
                         .sso()
-                        .filter(former ->
-                                former.issuer().equals(request.issuer())
-                                        && former.clientId().equals(request.clientId()))
+                        .filter(former -> former.secretPurpose().equals(purpose))
                         .flatMap(SsoSettings::clientSecret)
                         .orElseThrow(() ->
                                 ControlException.invalid(
@@ -155,12 +154,12 @@ public final class SsoOperations {
                                         "give the secret")));
     }
 
-    private String open(Sealed secret) {
+    private String open(SsoSettings settings, Sealed secret) {
         return new String(
                 localKeys
                         .get()
                         .keys()
-                        .open(SsoSettings.SECRET_PURPOSE, secret)
+                        .open(settings.secretPurpose(), secret)
                         .orElseThrow(() ->
                                 KeyOperations.unreadable(
                                         "the client secret", Optional.of(secret.key()))),
@@ -241,7 +240,10 @@ public final class SsoOperations {
                     "busy", "too many sign-ins wait for the provider", "try again, or use a token");
         }
         try {
-            return work.apply(new OidcProvider(settings, settings.clientSecret().map(this::open)));
+            return work.apply(
+                    new OidcProvider(
+                            settings,
+                            settings.clientSecret().map(secret -> open(settings, secret))));
         } catch (IllegalArgumentException | IllegalStateException _) {
             throw ControlException.invalid(
                     "a code or an address of the sign-in is malformed", "sign in again");

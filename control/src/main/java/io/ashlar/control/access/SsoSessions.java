@@ -40,11 +40,20 @@ final class SsoSessions {
         this.self = self;
     }
 
-    /** Empty unless a sign-in has created the token. */
+    /**
+     * Empty unless a sign-in has created the token. A session's descendants inherit its creator
+     * when it ends, but nobody can name a token after its own hash.
+     */
     static Optional<String> personOf(ApiToken token) {
-        return token.creator().startsWith(CREATOR_PREFIX) && token.name().contains(NAME_PREFIX)
+        return token.creator().startsWith(CREATOR_PREFIX)
+                        && token.name().contains(NAME_PREFIX)
+                        && token.name().endsWith(nameSuffix(token.hash()))
                 ? Optional.of(token.creator().substring(CREATOR_PREFIX.length()))
                 : Optional.empty();
+    }
+
+    private static String nameSuffix(String hash) {
+        return "-" + hash.substring(0, 6);
     }
 
     /**
@@ -66,8 +75,7 @@ final class SsoSessions {
         String name =
                 NAME_PREFIX
                         + part.substring(0, Math.min(part.length(), NAME_PART_MAX))
-                        + "-"
-                        + hash.substring(0, 6);
+                        + nameSuffix(hash);
         long now = control.env().millis();
         var token =
                 new ApiToken(

@@ -27,9 +27,6 @@ public record SsoSettings(
         List<String> scopes,
         Optional<Sealed> clientSecret) {
 
-    /** What the client secret is sealed for. */
-    public static final String SECRET_PURPOSE = "sso client secret";
-
     private static final int TEXT_MAX = 512;
     private static final int CERTIFICATES_MAX = 16 << 10;
     private static final int GRANTS_MAX = 256;
@@ -66,6 +63,11 @@ public record SsoSettings(
 
     public int formatVersion() {
         return scopes.isEmpty() && clientSecret.isEmpty() ? 3 : 4;
+    }
+
+    /** What the client secret is sealed for, so that no command can send it to another provider. */
+    public String secretPurpose() {
+        return "sso client secret " + issuer.length() + " " + issuer + clientId;
     }
 
     public SsoSettings with(Sealed secret) {

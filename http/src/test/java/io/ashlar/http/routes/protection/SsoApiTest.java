@@ -9,7 +9,7 @@ import io.ashlar.http.routes.ApiFixture;
 import io.ashlar.http.routes.SecureApiFixture;
 import io.ashlar.http.routes.protection.FakeProvider.Answer;
 import io.ashlar.metadata.access.AccessCommand;
-import io.ashlar.metadata.access.SsoSettings;
+import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.security.MessageDigest;
 import java.time.Instant;
@@ -101,6 +101,35 @@ class SsoApiTest extends SecureApiFixture {
         }
         assertThat(isValid(alice)).isTrue();
         assertThat(isValid(other)).as("a new name gives no further sessions").isFalse();
+    }
+
+    @Test
+    void noOtherTokenCanClaimToBeAPerson() throws Exception {
+        String person = auditedUser(session(), "first");
+        var wanted = Map.of("name", "second", "role", "viewer");
+        for (String token : List.of(token("sso.alice-1a2b3c", "admin", null), ROOT)) {
+            json(send(token, "POST", "/v1/tokens", wanted, "Ashlar-User", person));
+            assertThat(fixture.metadata.state().administration().audit().getLast().user())
+                    .isEqualTo(person.replace('#', '?'));
+            json(send(ROOT, "DELETE", "/v1/tokens/second", null));
+        }
+    }
+
+    @Test
+    void aTokenThatASessionHasCreatedNeverBecomesASession() throws Exception {
+        String script =
+                json(send(
+                                session(),
+                                "POST",
+                                "/v1/tokens",
+                                Map.of("name", "sso.ci", "role", "admin")))
+                        .path("secret")
+                        .asString();
+        for (int i = 0; i < 9; i++) {
+            session();
+        }
+        assertThat(isValid(script)).isTrue();
+        assertThat(auditedUser(script, "first")).doesNotContain("#");
     }
 
     @Test
@@ -246,12 +275,51 @@ class SsoApiTest extends SecureApiFixture {
         assertThat(provider.requests.get("/token")).doesNotContainKey("client_secret");
     }
 
+    /** A witness can submit any command, and has no cluster key. */
+    @Test
+    void aSealedSecretIsUselessWithAnotherIssuer() throws Exception {
+        json(set(Map.of("clientSecret", SECRET)));
+        Sealed sealed = fixture.metadata.state().access().clientSecret().orElseThrow();
+        provider.close();
+        provider = new FakeProvider();
+        json(set(Map.of()));
+        fixture.metadata.apply(
+                new AccessCommand.SetSso(
+                        fixture.metadata.state().access().sso().map(sso -> sso.with(sealed))));
+
+        assertRefused(send("", "POST", "/v1/sso/devices", null), 409, "cannot be decrypted");
+        assertThat(provider.requests).doesNotContainKey("/device");
+    }
+
+    @Test
+    void anErrorOfTheProviderDoesNotRepeatTheSecret() throws Exception {
+        String secret = "two  spaces/&" + "x".repeat(450);
+        json(set(Map.of("clientSecret", secret)));
+        for (int status : List.of(401, 500)) {
+            for (String quoted : List.of(secret, URLEncoder.encode(secret, US_ASCII))) {
+                provider.routes.put(
+                        "/device",
+                        _ -> Answer.error(status, "invalid_client", quoted + " is wrong"));
+                assertThat(send("", "POST", "/v1/sso/devices", null).body())
+                        .contains("*** is wrong")
+                        .doesNotContain("spaces");
+            }
+        }
+    }
+
     @Test
     void aRotationResealsTheClientSecret() throws Exception {
         ClusterKeys keys = ApiFixture.KEYS.keys();
         Sealed old =
                 keys.only(List.of(keys.ids().getFirst()))
-                        .seal(SsoSettings.SECRET_PURPOSE, SECRET.getBytes(US_ASCII));
+                        .seal(
+                                fixture.metadata
+                                        .state()
+                                        .access()
+                                        .sso()
+                                        .orElseThrow()
+                                        .secretPurpose(),
+                                SECRET.getBytes(US_ASCII));
         fixture.metadata.apply(
                 new AccessCommand.SetSso(
                         fixture.metadata.state().access().sso().map(sso -> sso.with(old))));
