@@ -148,6 +148,18 @@ public final class Inventory {
         return packs.containsKey(pack) || (range != null && pack.run() > range.getValue());
     }
 
+    /** The referenced packs, and the listed ones that an unreadable manifest may reference. */
+    NavigableSet<ObjectId> neededPacks() {
+        if (unknown.isEmpty()) {
+            return packs.navigableKeySet();
+        }
+        NavigableSet<ObjectId> needed = new TreeSet<>(packs.navigableKeySet());
+        series.list(Series.PACKS)
+                .forEach(entry ->
+                        ObjectId.parse(entry.name()).filter(this::needs).ifPresent(needed::add));
+        return needed;
+    }
+
     /** Their sizes. */
     public NavigableMap<ObjectId, Integer> packs() {
         return packs;

@@ -59,6 +59,7 @@ final class LockExtension {
     private final ObjectStore store;
     private final RepositoryKey key;
     private final Instant until;
+    private final String scope;
     private final Runnable onProgress;
     private final Map<String, NavigableSet<Progress>> records = new HashMap<>();
 
@@ -72,6 +73,7 @@ final class LockExtension {
         this.store = store;
         this.key = key;
         this.until = until;
+        this.scope = store.lockScope();
         this.onProgress = onProgress;
     }
 
@@ -100,7 +102,7 @@ final class LockExtension {
     private void readRecords() {
         for (ObjectStore.Entry entry : store.list(DIRECTORY)) {
             Matcher name = RECORD.matcher(entry.name());
-            if (name.matches() && key.tagOfLocks(name.group(1)).equals(name.group(6))) {
+            if (name.matches() && tag(name.group(1)).equals(name.group(6))) {
                 recordsOf(name.group(2))
                         .add(
                                 new Progress(
@@ -143,10 +145,10 @@ final class LockExtension {
 
     private void pass(Series series, Committed newest, Inventory inventory, Progress begun) {
         long seconds = Math.min(begun.untilSeconds(), until.getEpochSecond());
+        NavigableSet<ObjectId> needed = inventory.neededPacks();
         ObjectId last = begun.pack();
         while (true) {
-            List<ObjectId> packs =
-                    inventory.packs().tailMap(last, false).keySet().stream().limit(BATCH).toList();
+            List<ObjectId> packs = needed.tailSet(last, false).stream().limit(BATCH).toList();
             if (packs.isEmpty()) {
                 break;
             }
@@ -212,7 +214,12 @@ final class LockExtension {
                         progress.untilSeconds(),
                         progress.run(),
                         progress.pack());
-        return DIRECTORY + "/" + text + "_" + key.tagOfLocks(text);
+        return DIRECTORY + "/" + text + "_" + tag(text);
+    }
+
+    /** A copy of the repository has the records, but not the locks. */
+    private String tag(String progress) {
+        return key.tagOfLocks(progress + " " + scope);
     }
 
     /** Deletes the records of a series that is gone. */

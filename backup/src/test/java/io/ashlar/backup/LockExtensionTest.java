@@ -153,6 +153,32 @@ class LockExtensionTest {
     }
 
     @Test
+    void theRecordsOfAnotherBucketSkipNothing() {
+        backUp();
+        extend(PolicyModel.SERIES);
+        store.locks.clear();
+        store.lockScope = "a copy";
+
+        extend(PolicyModel.SERIES);
+
+        assertRestoresFromLockedObjects();
+    }
+
+    @Test
+    void thePacksOfAnUnreadableManifestStayLocked() {
+        backUp();
+        volume = SparseSnapshot.empty("db", IndexPage.BYTES);
+        backUp();
+        String manifest = store.names("manifests").getFirst();
+        store.flipBit(manifest, 20);
+
+        extend(PolicyModel.SERIES);
+
+        store.flipBit(manifest, 20);
+        assertRestoresFromLockedObjects();
+    }
+
+    @Test
     void aFailureAtAnyRequestLeavesNothingOut() {
         backUp();
         backUp();

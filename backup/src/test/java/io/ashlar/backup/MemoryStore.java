@@ -35,6 +35,7 @@ final class MemoryStore implements ObjectStore {
     final Map<String, Instant> locks = new HashMap<>();
 
     int extensions;
+    String lockScope = "";
 
     MemoryStore copy() {
         MemoryStore copy = new MemoryStore();
@@ -124,6 +125,11 @@ final class MemoryStore implements ObjectStore {
     @Override
     public Optional<Instant> lockDate() {
         return Optional.ofNullable(lockDate);
+    }
+
+    @Override
+    public String lockScope() {
+        return lockScope;
     }
 
     @Override

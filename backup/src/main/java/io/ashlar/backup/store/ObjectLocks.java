@@ -13,7 +13,9 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsRequest;
@@ -150,7 +152,7 @@ final class ObjectLocks {
                     "use a bucket that was created with it, on a server that supports it");
         }
         Instant later = until.plusSeconds(60);
-        List<ObjectVersion> probes = originals(new TreeSet<>(Set.of(key)));
+        List<ObjectVersion> probes = outerVersions(new TreeSet<>(Set.of(key)));
         probes.forEach(probe -> extend(probe, later));
         if (probes.isEmpty() || !isLocked(probes.getFirst(), later)) {
             throw StorageException.invalid(
@@ -167,10 +169,17 @@ final class ObjectLocks {
             byDirectory.computeIfAbsent(directoryOf(key), _ -> new TreeSet<>()).add(key);
         }
         for (NavigableSet<String> keys : byDirectory.values()) {
-            originals(keys).stream()
+            outerVersions(keys).stream()
                     .gather(Gatherers.mapConcurrent(THREADS, version -> extend(version, until)))
                     .forEach(_ -> onProgress.run());
         }
+    }
+
+    /** See {@link ObjectStore#lockScope}. A server gives each version that it stores a new id. */
+    String scope() {
+        return outerVersions(new TreeSet<>(Set.of(bucket.prefix() + ObjectStore.MARKER))).stream()
+                .map(ObjectVersion::versionId)
+                .collect(Collectors.joining(" "));
     }
 
     private static String directoryOf(String key) {
@@ -178,12 +187,12 @@ final class ObjectLocks {
     }
 
     /**
-     * The oldest version of each key, also of a hidden one. Objects are written once, so later
-     * versions are not the cluster's.
+     * The oldest and the newest version of each key, also of a hidden one. The cluster's is the
+     * oldest if someone has overwritten it, and the newest if its name was used before.
      *
      * @param keys of one directory
      */
-    private List<ObjectVersion> originals(NavigableSet<String> keys) {
+    private List<ObjectVersion> outerVersions(NavigableSet<String> keys) {
         String first = keys.first();
         ListObjectVersionsRequest.Builder request =
                 ListObjectVersionsRequest.builder().bucket(bucket.name());
@@ -197,6 +206,7 @@ final class ObjectLocks {
                 "list the locked versions of",
                 first,
                 () -> {
+                    Map<String, ObjectVersion> newest = new LinkedHashMap<>();
                     Map<String, ObjectVersion> oldest = new LinkedHashMap<>();
                     for (ObjectVersion version :
                             bucket.client()
@@ -206,10 +216,13 @@ final class ObjectLocks {
                             break;
                         }
                         if (keys.contains(version.key())) {
+                            newest.putIfAbsent(version.key(), version);
                             oldest.put(version.key(), version);
                         }
                     }
-                    return List.copyOf(oldest.values());
+                    return Stream.concat(newest.values().stream(), oldest.values().stream())
+                            .distinct()
+                            .toList();
                 });
     }
 

@@ -65,6 +65,11 @@ public interface ObjectStore extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Differs between a store and a copy of it, whose objects do not have its locks. */
+    default String lockScope() {
+        return "";
+    }
+
     /**
      * Extends the locks of those of the objects that exist or have existed. Its requests grow with
      * the range that the names cover in each directory.

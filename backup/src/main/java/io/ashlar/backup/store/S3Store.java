@@ -227,6 +227,11 @@ final class S3Store implements ObjectStore {
     }
 
     @Override
+    public String lockScope() {
+        return locks == null ? "" : locks.scope();
+    }
+
+    @Override
     public void extendLocks(Collection<String> names, Instant until, Runnable onProgress) {
         if (locks != null) {
             locks.extend(names, until, onProgress);

@@ -12,11 +12,14 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -343,6 +346,45 @@ class S3ErrorsTest {
                     byte[] body = parts[2].getBytes(StandardCharsets.UTF_8);
                     assertThat(parts[1]).isEqualTo(S3Store.md5(body, body.length));
                 });
+    }
+
+    /** Newest first, as S3 lists them. */
+    private static Response versions(String name, String... ids) {
+        return new Response(
+                200,
+                Stream.of(ids)
+                        .map(id ->
+                                "<Version><Key>rack/%s</Key><VersionId>%s</VersionId></Version>"
+                                        .formatted(name, id))
+                        .collect(
+                                Collectors.joining(
+                                        "", "<ListVersionsResult>", "</ListVersionsResult>")));
+    }
+
+    /** A name may have been used before the cluster wrote it, or overwritten afterwards. */
+    @Test
+    void theOldestAndTheNewestVersionAreExtended() {
+        try (ObjectStore locking = lockingStore()) {
+            responses.clear();
+            responses.addAll(List.of(versions("a", "v3", "v2", "v1"), new Response(200, "")));
+            locking.extendLocks(List.of("a"), Instant.EPOCH, () -> {});
+        }
+        assertThat(requests)
+                .filteredOn(request -> request.contains("<Retention"))
+                .map(request -> request.replaceAll("(?s).*versionId=(v\\d).*", "$1"))
+                .containsExactlyInAnyOrder("v1", "v3");
+    }
+
+    @Test
+    void aCopyOfTheMarkerHasAnotherLockScope() {
+        try (ObjectStore locking = lockingStore()) {
+            responses.clear();
+            responses.addAll(
+                    List.of(
+                            versions(ObjectStore.MARKER, "v1"),
+                            versions(ObjectStore.MARKER, "v2")));
+            assertThat(locking.lockScope()).isNotEqualTo(locking.lockScope()).isNotEmpty();
+        }
     }
 
     @Test
