@@ -19,6 +19,7 @@ import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRun;
 import io.ashlar.metadata.backups.BackupStatus;
 import io.ashlar.metadata.backups.BackupTask;
+import io.ashlar.metadata.locks.LockSettings;
 import io.ashlar.metadata.state.ControlState;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -256,7 +258,9 @@ final class BackupWorker implements Runnable {
                     policy.name(),
                     done.readBytes(),
                     done.storedBytes());
+            SortedSet<Long> extra = extraMillis(assignment.policy(), done);
             assignment.update(next -> {
+                next.ledger = next.ledger.withExtra(extra);
                 next.task = next.task.map(task -> task.followedBy(BackupTask.Kind.PRUNE));
                 next.running = Optional.empty();
                 next.last = Optional.of(done);
@@ -265,6 +269,24 @@ final class BackupWorker implements Runnable {
         } finally {
             executor.shutdownNow();
         }
+    }
+
+    /** See {@link BackupStatus.Ledger#extraMillis}. */
+    private SortedSet<Long> extraMillis(BackupPolicy policy, BackupRun done) {
+        ControlState state = assignment.metadata().state();
+        LockSettings lock = state.locks().settings();
+        long now = context.env().wallClock().millis();
+        SortedSet<Long> extra = policy.status().ledger().extraWithin(lock.delaySeconds(), now);
+        if (lock.isClusterLocked()
+                && state.versions().active() >= 4
+                && policy.status()
+                        .last()
+                        .filter(last ->
+                                policy.settings().isInOnePeriod(last.millis(), done.millis()))
+                        .isPresent()) {
+            extra.add(now);
+        }
+        return Findings.bounded(extra);
     }
 
     /** Records a backup's progress and checkpoints in the control state. */
@@ -325,16 +347,22 @@ final class BackupWorker implements Runnable {
                 (pruned != null ? pruned : Inventory.of(series, newest.manifest()))
                         .checked(Set.of());
         repository.catalog().completeIndex(INDEX_PATIENCE);
-        repository.extendLocks(series.id(), assignment::policy);
-        assignment.update(next -> {
-            end(next);
-            Findings.record(next, inventory);
-            next.ledger =
-                    next.ledger
-                            .withRuns(next.ledger.retainedRuns(), pruned == null)
-                            .withUnreadable(Findings.unreadable(newest.manifest()));
-            next.isRequested |= inventory.needsRepair();
-        });
+        Consumer<BackupStatus.Draft> findings =
+                next -> {
+                    Findings.record(next, inventory);
+                    next.ledger =
+                            next.ledger
+                                    .withRuns(next.ledger.retainedRuns(), pruned == null)
+                                    .withUnreadable(Findings.unreadable(newest.manifest()));
+                    next.isRequested |= inventory.needsRepair();
+                };
+        try {
+            repository.extendLocks(series.id(), assignment::policy);
+        } catch (StorageException e) {
+            assignment.update(findings); // It may be another series that keeps failing.
+            throw e;
+        }
+        assignment.update(findings.andThen(BackupWorker::end));
     }
 
     /** Null if the credentials may not delete, which is a choice and no failure. */

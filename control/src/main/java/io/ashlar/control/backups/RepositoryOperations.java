@@ -94,7 +94,8 @@ public final class RepositoryOperations {
         BackupRepository former = state.backups().repositories().get(name);
         long formerLockSeconds = former == null ? 0 : former.options().objectLockSeconds();
         Repositories.Access access = access(request, formerLockSeconds);
-        if (INSIDE_SERIES.matcher(access.location().url()).find()) {
+        boolean isNewUrl = former == null || !former.url().equals(access.location().url());
+        if (isNewUrl && INSIDE_SERIES.matcher(access.location().url()).find()) {
             throw ControlException.invalid(
                     access.location().url() + " is inside another repository",
                     "choose a location of its own");

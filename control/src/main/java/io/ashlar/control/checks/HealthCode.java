@@ -98,6 +98,9 @@ public enum HealthCode {
     VOLUME_BACKUP_OVERDUE(WARNING, "The newest backup is older than the policy promises."),
     VOLUME_BACKUP_DAMAGED(WARNING, "Parts of these backups cannot be restored."),
     VOLUME_BACKUP_LOST(CRITICAL, "These backups cannot be restored."),
+    VOLUME_BACKUP_DISPLACED(
+            WARNING,
+            "Retention deletes the displaced backups when the cluster lock's delay has passed."),
     VOLUME_NOT_BACKED_UP(
             WARNING, "These volumes get no backups, and retention removes their old ones."),
     RESTORE_STALLED(CRITICAL, "Reads of blocks that are not copied yet wait, and then fail."),

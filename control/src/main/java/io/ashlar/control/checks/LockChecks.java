@@ -1,12 +1,15 @@
 package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas.Condition;
+import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.backups.BackupRun;
 import io.ashlar.metadata.locks.LockBook;
 import io.ashlar.metadata.state.ControlState;
+import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /** Announces what is about to weaken or end locks. */
@@ -20,6 +23,7 @@ final class LockChecks {
                     HealthCode.SCHEDULE_LATE.name(),
                     HealthCode.SCHEDULE_SKIPS_VOLUME.name(),
                     HealthCode.SNAPSHOT_LIMIT.name(),
+                    HealthCode.VOLUME_BACKUP_DISPLACED.name(),
                     HealthCode.VOLUME_BACKUP_OVERDUE.name());
 
     private LockChecks() {}
@@ -54,6 +58,36 @@ final class LockChecks {
                 .repositories()
                 .values()
                 .forEach(repository -> checkObjectLocks(survey, repository, raise));
+        survey.state()
+                .backups()
+                .policies()
+                .values()
+                .forEach(policy -> checkExtraBackups(survey, policy, raise));
+    }
+
+    /** A backup now and then is normal, so they must take most places of the latest ones. */
+    private static void checkExtraBackups(
+            ClusterSurvey survey, BackupPolicy policy, Consumer<Condition> raise) {
+        long delaySeconds = survey.state().locks().settings().delaySeconds();
+        SortedSet<Long> extra =
+                policy.status().ledger().extraWithin(delaySeconds, survey.nowMillis());
+        int keep = policy.settings().keep().last();
+        if (2 * extra.size() > keep
+                && policy.status().last().map(BackupRun::number).orElse(0L) > keep) {
+            raise.accept(
+                    HealthCode.VOLUME_BACKUP_DISPLACED.about(
+                            "policy/" + policy.name(),
+                            "backup policy %s keeps the last %s backups, and has made %s extra ones since %s"
+                                    .formatted(
+                                            policy.name(),
+                                            keep,
+                                            extra.size(),
+                                            Instant.ofEpochSecond(extra.first() / 1000)),
+                            "if nobody intended them, revoke the token that 'ashlar audit' names; 'ashlar backup policy set %s --keep-last %s' keeps the older backups"
+                                    .formatted(
+                                            policy.name(),
+                                            Math.max(keep, extra.size()) + extra.size())));
+        }
     }
 
     /** Only a backup extends them. */

@@ -145,6 +145,19 @@ class BackupFaultsTest {
     }
 
     @Test
+    void aFailingExtensionOfLocksHidesNoDamage() {
+        backUp(cluster, 2);
+        store.corrupt(manifest(1));
+        store.deniesExtensions = true;
+
+        cluster.request(next -> next.isRequested = true);
+
+        assertThat(cluster.settle()).isFalse();
+        assertThat(cluster.status().error()).contains("denied");
+        assertThat(cluster.status().damagedRuns()).containsExactly(1L);
+    }
+
+    @Test
     void aDamagedManifestIsReportedAndStopsNoPruning() {
         backUp(cluster, 5);
         store.corrupt(manifest(4));

@@ -2,10 +2,13 @@ package io.ashlar.control.backups;
 
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +34,7 @@ final class FaultyStore {
     long capacity = Long.MAX_VALUE;
     boolean deniesDeletion;
     boolean delaysListings;
+    boolean deniesExtensions;
 
     /** What becomes of the request at which a client fails. */
     enum Effect {
@@ -201,6 +205,16 @@ final class FaultyStore {
                         archived.remove(name);
                         return objects.remove(name);
                     });
+        }
+
+        @Override
+        public Optional<Instant> lockDate() {
+            return deniesExtensions ? Optional.of(Instant.EPOCH) : Optional.empty();
+        }
+
+        @Override
+        public void extendLocks(Collection<String> names, Instant until, Runnable onProgress) {
+            throw StorageException.unavailable("access is denied", "allow it");
         }
 
         @Override

@@ -61,6 +61,34 @@ class LockedRetentionTest {
     }
 
     @Test
+    void extraBackupsAreRecordedForTheDelay() {
+        backUpDaily(2);
+        backUpNow();
+        lock();
+        backUpDaily(2);
+        assertThat(cluster.status().ledger().extraMillis()).isEmpty();
+
+        backUpNow();
+        backUpNow();
+        backUpDaily(DELAY_DAYS - 1);
+        assertThat(cluster.status().ledger().extraMillis()).hasSize(2);
+
+        backUpDaily(1);
+        assertThat(cluster.status().ledger().extraMillis()).isEmpty();
+    }
+
+    @Test
+    void formatVersion3DelaysWithoutRecordingExtraBackups() {
+        cluster.metadata.activate(3);
+        lock();
+        List<String> good = backUpDaily(2);
+        backUpNow();
+
+        assertThat(cluster.status().formatVersion()).isEqualTo(3);
+        assertThat(site.assertAllRestore()).containsAll(good);
+    }
+
+    @Test
     void aLockThatIsSetDuringABackupAppliesToIt() {
         List<String> good = backUpDaily(2);
         cluster.client.pauseAfter(10, this::lock);

@@ -481,6 +481,7 @@ class HealthCodesTest extends ApiFixture {
             case VOLUME_BACKUP_FAILED ->
                     backUp(0, status -> status.error = "the server is full; free some space");
             case VOLUME_BACKUP_OVERDUE -> backUp(Duration.ofHours(3).toMillis(), _ -> {});
+            case VOLUME_BACKUP_DISPLACED -> displaceBackups();
             case VOLUME_BACKUP_DAMAGED ->
                     backUp(0, status -> status.damagedRuns = new TreeSet<>(List.of(1L)));
             case VOLUME_BACKUP_LOST ->
@@ -639,6 +640,22 @@ class HealthCodesTest extends ApiFixture {
         return new Problem(
                 "schedule/often",
                 () -> metadata.apply(new SnapshotCommand.NoteSchedule("often", done)));
+    }
+
+    private Problem displaceBackups() {
+        long now = System.currentTimeMillis();
+        backUp(
+                0,
+                status -> {
+                    status.last = Optional.of(new BackupRun(9, now, new TreeMap<>(), "", 0, 0));
+                    status.ledger =
+                            status.ledger.withExtra(
+                                    new TreeSet<>(List.of(now - 7_200_000, now - 1, now)));
+                });
+        change("PATCH", "/v1/locks", "{'delaySeconds': 3600}");
+        return new Problem(
+                "policy/hourly",
+                () -> change("PUT", "/v1/backup-policies/hourly", "{'keepLast': 4}"));
     }
 
     /** An hourly policy of that age. A successful backup resolves its problem. */

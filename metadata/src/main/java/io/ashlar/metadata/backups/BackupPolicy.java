@@ -34,7 +34,8 @@ public record BackupPolicy(
     public static final String SNAPSHOT_LABEL = "ashlar-backup";
 
     private static final long MINUTE = 60;
-    private static final long YEAR = 366 * 24 * 60 * MINUTE;
+    private static final long DAY = 24 * 60 * MINUTE;
+    private static final long YEAR = 366 * DAY;
     private static final long RATE_MIN = 64 << 10;
 
     /**
@@ -89,6 +90,18 @@ public record BackupPolicy(
             long every = everySeconds * 1000;
             long at = atSeconds * 1000;
             return every == 0 ? 0 : Math.floorDiv(nowMillis - at, every) * every + at;
+        }
+
+        /** How often a backup is expected: without a schedule, once a day. */
+        public long usualSeconds() {
+            return everySeconds == 0 ? DAY : everySeconds;
+        }
+
+        /** Whether two times are in the same one of these periods. */
+        public boolean isInOnePeriod(long millis, long otherMillis) {
+            long at = atSeconds * 1000;
+            long period = usualSeconds() * 1000;
+            return Math.floorDiv(millis - at, period) == Math.floorDiv(otherMillis - at, period);
         }
 
         /** Why the settings are invalid; null if they are valid. */

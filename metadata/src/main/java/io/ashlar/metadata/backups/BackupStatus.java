@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -45,29 +46,48 @@ public record BackupStatus(
      * @param lostBackups the ids of backups of former series that the repository has lost
      * @param unreadable which data the newest backup lacks, because the cluster could not read it
      * @param isDeletionDenied whether the repository has refused the last pruning
+     * @param extraMillis under the cluster lock, when the recent backups ended that were not the
+     *     first of their period; needs format version 4
      */
     public record Ledger(
             SortedSet<Long> retainedRuns,
             SortedSet<String> lostBackups,
             String unreadable,
-            boolean isDeletionDenied) {
+            boolean isDeletionDenied,
+            SortedSet<Long> extraMillis) {
         public static final Ledger NONE =
-                new Ledger(Collections.emptySortedSet(), Collections.emptySortedSet(), "", false);
+                new Ledger(
+                        Collections.emptySortedSet(),
+                        Collections.emptySortedSet(),
+                        "",
+                        false,
+                        Collections.emptySortedSet());
 
         public Ledger {
             unreadable = printable(unreadable);
         }
 
         public Ledger withRuns(SortedSet<Long> retained, boolean isDenied) {
-            return new Ledger(retained, lostBackups, unreadable, isDenied);
+            return new Ledger(retained, lostBackups, unreadable, isDenied, extraMillis);
         }
 
         public Ledger withLost(SortedSet<String> ids) {
-            return new Ledger(retainedRuns, ids, unreadable, isDeletionDenied);
+            return new Ledger(retainedRuns, ids, unreadable, isDeletionDenied, extraMillis);
         }
 
         public Ledger withUnreadable(String text) {
-            return new Ledger(retainedRuns, lostBackups, text, isDeletionDenied);
+            return new Ledger(retainedRuns, lostBackups, text, isDeletionDenied, extraMillis);
+        }
+
+        public Ledger withExtra(SortedSet<Long> millis) {
+            return new Ledger(retainedRuns, lostBackups, unreadable, isDeletionDenied, millis);
+        }
+
+        /** Those within that many seconds of now; a wrong clock may have recorded later ones. */
+        public SortedSet<Long> extraWithin(long seconds, long nowMillis) {
+            SortedSet<Long> recent = new TreeSet<>(extraMillis);
+            recent.removeIf(millis -> Math.abs(nowMillis - millis) >= seconds * 1000);
+            return recent;
         }
     }
 
@@ -102,13 +122,16 @@ public record BackupStatus(
     }
 
     public int formatVersion() {
+        if (!ledger.extraMillis.isEmpty()) {
+            return 4;
+        }
         return ledger.equals(Ledger.NONE) ? 2 : 3;
     }
 
     /** Format version 3 refuses any other status. */
     public boolean isWithinLimits() {
         List<BackupRun> runs = Stream.concat(running.stream(), last.stream()).toList();
-        return Stream.of(damagedRuns, ledger.retainedRuns, ledger.lostBackups)
+        return Stream.of(damagedRuns, ledger.retainedRuns, ledger.lostBackups, ledger.extraMillis)
                         .allMatch(set -> set.size() <= Limits.BACKUP_RUNS_MAX)
                 && runs.stream()
                         .allMatch(run -> run.layers().size() <= Limits.VOLUMES_PER_BACKUP_MAX)

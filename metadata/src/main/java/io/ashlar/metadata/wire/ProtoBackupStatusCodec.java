@@ -64,7 +64,8 @@ final class ProtoBackupStatusCodec {
                         .addAllRetainedRuns(status.ledger().retainedRuns())
                         .addAllLostBackups(status.ledger().lostBackups())
                         .setUnreadable(status.ledger().unreadable())
-                        .setIsDeletionDenied(status.ledger().isDeletionDenied());
+                        .setIsDeletionDenied(status.ledger().isDeletionDenied())
+                        .addAllExtraMillis(status.ledger().extraMillis());
         status.task().ifPresent(task -> message.setTask(toMessage(task)));
         status.running().ifPresent(run -> message.setRunning(toMessage(run)));
         status.last().ifPresent(run -> message.setLast(toMessage(run)));
@@ -94,7 +95,9 @@ final class ProtoBackupStatusCodec {
                         Collections.unmodifiableSortedSet(
                                 new TreeSet<>(message.getLostBackupsList())),
                         message.getUnreadable(),
-                        message.getIsDeletionDenied()));
+                        message.getIsDeletionDenied(),
+                        Collections.unmodifiableSortedSet(
+                                new TreeSet<>(message.getExtraMillisList()))));
     }
 
     private static Proto.BackupTask.Builder toMessage(BackupTask task) {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.DeviceClass;
+import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.machine.Fixture;
@@ -19,6 +21,7 @@ import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.volumes.VolumeCommand;
+import io.ashlar.metadata.wire.BackupSamples;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,6 +134,25 @@ class LockRulesTest {
                 .isEqualTo(
                         "a change that weakens schedule hourly (keep from 24 to 1, lock from 14d to 0, volumes without logs)");
         assertThat(cluster.rejected(DELAYED, lock(90, 0))).contains("delay from 3d to 90s");
+    }
+
+    private Command policy(long everySeconds) {
+        var settings =
+                new BackupPolicy.Settings(
+                        "offsite", everySeconds, 0, new BackupPolicy.Keep(3, 0, 0, 0), 0, 0);
+        return new BackupCommand.SetBackupPolicy(
+                "manual", new TreeSet<>(List.of(db)), settings, BackupSamples.SERIES, 0);
+    }
+
+    /** Its runs would displace the backups, and none of them would count as an extra one. */
+    @Test
+    void aShortPeriodForAPolicyThatHadNoneIsDelayed() {
+        cluster.applied(
+                new BackupCommand.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty()));
+        cluster.applied(policy(0));
+        cluster.applied(lock(60, 0));
+        cluster.rejected(DELAYED, policy(60));
+        cluster.applied(policy(DAY));
     }
 
     @Test

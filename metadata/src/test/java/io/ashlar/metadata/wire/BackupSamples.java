@@ -88,7 +88,8 @@ public final class BackupSamples {
                         new TreeSet<>(List.of(1L, 2L)),
                         new TreeSet<>(List.of("0000000a-7")),
                         "db",
-                        true);
+                        true,
+                        new TreeSet<>());
         var repository =
                 new BackupRepository(
                         "role",

@@ -22,6 +22,7 @@ import io.ashlar.metadata.access.ApiToken;
 import io.ashlar.metadata.access.Role;
 import io.ashlar.metadata.access.SsoSettings;
 import io.ashlar.metadata.backups.BackupCommand;
+import io.ashlar.metadata.backups.BackupStatus;
 import io.ashlar.metadata.backups.ExternalBase;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.FragmentLayout;
@@ -271,6 +272,14 @@ class ProtoCodecTest {
                     new AccessCommand.ResealClientSecret(
                             SnapshotHistory.CHANNEL.settings(),
                             new Sealed(new KeyId(9), Payload.of(new byte[] {1}))),
+                    new BackupCommand.SetBackupStatus(
+                            "nightly",
+                            1,
+                            BackupStatus.begin(BackupSamples.SERIES, 2)
+                                    .with(next ->
+                                            next.ledger =
+                                                    next.ledger.withExtra(
+                                                            new TreeSet<>(List.of(3L))))),
                     new ClusterCommand.ReportDivergence(new NodeId(2)),
                     new ClusterCommand.SetFailover(FailoverMode.FAST),
                     new ClusterCommand.DemotePrimary(

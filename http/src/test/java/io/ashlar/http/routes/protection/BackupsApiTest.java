@@ -3,6 +3,7 @@ package io.ashlar.http.routes.protection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.StoreLocation;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.control.backups.Repositories;
@@ -69,6 +70,20 @@ class BackupsApiTest extends ApiFixture {
                     .contains("inside another repository");
         }
         assertThat(series.resolve("manifests")).isEmptyDirectory();
+    }
+
+    @Test
+    void aRepositoryOfAnEarlierReleaseMayStayAtSuchALocation() throws IOException {
+        Path path = Files.createDirectories(directory.resolve("series/" + new UUID(1, 1)));
+        var access =
+                new Repositories.Access(
+                        StoreLocation.directory(path), RepositoryKey.parse(KEY).orElseThrow());
+        metadata.apply(
+                new BackupCommand.SetBackupRepository(
+                        access.seal("nas", KEYS.keys()), Optional.empty()));
+
+        String body = "{'keySecret': '%s', 'url': '%s', 'create': true}".formatted(KEY, path);
+        assertThat(put("/v1/backup-repositories/nas", body).status()).isEqualTo(200);
     }
 
     @Test

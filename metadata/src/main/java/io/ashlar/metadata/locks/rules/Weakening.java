@@ -120,6 +120,7 @@ final class Weakening {
                 || (was.everySeconds() != 0
                         && (is.everySeconds() != was.everySeconds()
                                 || is.atSeconds() != was.atSeconds()))
+                || (after.versions().active() >= 4 && is.usualSeconds() < was.usualSeconds())
                 || isLower(is.bytesPerSecond(), was.bytesPerSecond())
                 || keepsLess(is.keep(), was.keep())
                 || (was.selection().hasCriteria()
