@@ -653,6 +653,7 @@ class HealthCodesTest extends ApiFixture {
                                     new TreeSet<>(List.of(now - 7_200_000, now - 1, now)));
                 });
         change("PATCH", "/v1/locks", "{'delaySeconds': 3600}");
+        change("PUT", "/v1/health/mutes/VOLUME_BACKUP_DISPLACED", "{'seconds': 3600}"); // ignored
         return new Problem(
                 "policy/hourly",
                 () -> change("PUT", "/v1/backup-policies/hourly", "{'keepLast': 4}"));
