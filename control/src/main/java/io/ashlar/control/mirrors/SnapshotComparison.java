@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -29,6 +30,7 @@ final class SnapshotComparison {
     private static final int CHANGES_MAX = 64;
 
     private final Mirror mirror;
+    private final Set<Long> locked;
     private final VolumeRecord volume;
     private final List<PeerSnapshot> theirs;
 
@@ -37,6 +39,7 @@ final class SnapshotComparison {
 
     SnapshotComparison(ControlState state, Mirror mirror, VolumeId id, List<PeerSnapshot> theirs) {
         this.mirror = mirror;
+        this.locked = state.locks().of(id).keySet();
         this.volume = state.volume(id);
         this.theirs = theirs;
         UserSnapshots.list(state, id).forEach(each -> own.put(UserSnapshots.reference(each), each));
@@ -91,9 +94,12 @@ final class SnapshotComparison {
         return !copy.labels().equals(original.labels())
                 || (original.isProtected() && !copy.isProtected())
                 || (!copy.name().equals(original.name())
+                        && !locked.contains(layer)
                         && volume.layers()
                                 .snapshotNamed(original.name())
-                                .map(holder -> isShared(holder.layer()))
+                                .map(holder ->
+                                        isShared(holder.layer())
+                                                && !locked.contains(holder.layer()))
                                 .orElse(true));
     }
 

@@ -74,9 +74,12 @@ public final class ScheduleOperations {
         long at = wanted.atSeconds() == null ? 0 : wanted.atSeconds();
         SnapshotSchedule schedule = new SnapshotSchedule(name, ids, every, at, keep, 0);
         SnapshotSchedule former = state.schedules().get(name);
-        // Repeating a request must not skip a snapshot that is due.
+        // Repeating a request must not skip a snapshot that is due, and no change must postpone a
+        // locked one.
         boolean keepsTimes =
-                former != null && former.everySeconds() == every && former.atSeconds() == at;
+                former != null
+                        && (former.lockSeconds() > 0
+                                || (former.everySeconds() == every && former.atSeconds() == at));
         long done = every > 0 && !keepsTimes ? schedule.due(control.env().millis()) : 0;
         control.submit(
                 new SnapshotCommand.SetSchedule(

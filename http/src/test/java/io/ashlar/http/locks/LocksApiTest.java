@@ -8,6 +8,8 @@ import io.ashlar.http.routes.ProjectFixture;
 import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -198,6 +200,53 @@ class LocksApiTest extends ProjectFixture {
                                 .path("done")
                                 .asString())
                 .startsWith("1970");
+    }
+
+    /** It is not delayed, so it could otherwise be repeated before each run. */
+    @Test
+    void aShorterPeriodPostponesNoLockedSnapshot() throws Exception {
+        fixture.metadata.apply(
+                new SnapshotCommand.SetSchedule(
+                        new SnapshotSchedule(
+                                "hourly",
+                                new TreeSet<>(Set.of(new VolumeId(1))),
+                                3600,
+                                0,
+                                24,
+                                0,
+                                3600)));
+        ok(admin, "PATCH", "/v1/locks", "{'delaySeconds':60}");
+        String shorter = "{'volumes':['db'],'everySeconds':3540,'keep':25}";
+        assertThat(ok(admin, "PUT", "/v1/schedules/hourly", shorter).path("done").asString())
+                .startsWith("1970");
+    }
+
+    @Test
+    void theStepsAfterAnAttackRecoverAVolumeWhoseMoveIsPaused() throws Exception {
+        ok(admin, "POST", "/v1/pools", "{'name':'spare','replicas':3}");
+        long job =
+                ok(admin, "POST", "/v1/jobs", "{'kind':'MOVE_POOL','volume':'db','pool':'spare'}")
+                        .path("id")
+                        .asLong();
+        ok(admin, "POST", "/v1/jobs/" + job + "/pause", "");
+        for (int node = 1; node <= 3; node++) {
+            ok(admin, "PUT", "/v1/nodes/" + node + "/state", "{'state':'CORDONED'}");
+        }
+        String manual = Files.readString(Path.of("../docs/security.md"));
+        for (String line :
+                manual.split("## After an attack\n", -1)[1]
+                        .split("\n## ", -1)[0]
+                        .lines()
+                        .toList()) {
+            if (line.startsWith("    ashlar job cancel ")) {
+                ok(ROOT, "POST", "/v1/jobs/" + job + "/cancel", "");
+            } else if (line.startsWith("    ashlar node uncordon ")) {
+                ok(ROOT, "PUT", "/v1/nodes/2/state", "{'state':'ACTIVE'}");
+            } else if (line.startsWith("    ashlar volume clone ")) {
+                ok(ROOT, "POST", SNAPSHOT + "/clone", "{'name':'recovered'}");
+            }
+        }
+        ok(ROOT, "GET", "/v1/volumes/recovered", "");
     }
 
     private int keep(String token) throws Exception {

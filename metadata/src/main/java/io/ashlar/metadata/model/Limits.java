@@ -38,6 +38,12 @@ public final class Limits {
     /** Snapshots of all volumes together. */
     public static final int SNAPSHOTS_MAX = 65_536;
 
+    /**
+     * The snapshots that only locking schedules may take, in the cluster and beyond a project's
+     * share.
+     */
+    public static final int LOCKING_SCHEDULES_RESERVE = SNAPSHOTS_MAX / 16;
+
     /** Copy points of one volume, including expired ones that are still kept. */
     public static final int COPY_POINTS_PER_VOLUME_MAX = 128;
 

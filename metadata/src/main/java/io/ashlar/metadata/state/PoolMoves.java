@@ -59,9 +59,17 @@ public final class PoolMoves {
         if (state.versions().active() < 4 || from == null || to == null) {
             return Optional.empty();
         }
-        if (!state.locks().of(move.volume()).isEmpty() && to.isWeakerThan(from)) {
+        boolean hasLocks = !state.locks().of(move.volume()).isEmpty();
+        if (hasLocks && to.isWeakerThan(from)) {
             return Optional.of(
                     "the volume has locked snapshots, and pool %s survives fewer failures; strengthen it, or cancel this"
+                            .formatted(to.name()));
+        }
+        if (hasLocks
+                && !to.coding().left().isEmpty()
+                && to.coding().parityMin() < from.failuresSurvived()) {
+            return Optional.of(
+                    "the volume has locked snapshots, and waits until pool %s has changed its code; wait, or cancel this"
                             .formatted(to.name()));
         }
         long incomplete =

@@ -78,9 +78,9 @@ class LockRulesTest {
         cluster.applied(Fixture.server(5, "", DeviceClass.SSD));
         lockSnapshotOf(db);
         cluster.rejected(LOCKED, new ClusterCommand.SetVoters(1));
+        cluster.rejected(
+                LOCKED, new ClusterCommand.SetVoters(3)); // it may have been created with five
         cluster.applied(new ClusterCommand.SetVoters(5));
-        cluster.rejected(LOCKED, new ClusterCommand.SetVoters(3));
-        cluster.applied(new ClusterCommand.SetVoters(0)); // keeps the five
         cluster.rejected(LOCKED, new ClusterCommand.SetVoters(3));
     }
 

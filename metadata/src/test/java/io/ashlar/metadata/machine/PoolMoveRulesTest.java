@@ -10,6 +10,7 @@ import static io.ashlar.metadata.model.Outcome.Reason.NOT_FOUND;
 import static io.ashlar.metadata.model.Outcome.Reason.STALE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.ErasureCode;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -30,6 +31,7 @@ import io.ashlar.metadata.volumes.CopyPointRecord;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A volume is wholly in one pool or wholly in the other, whatever comes in between (ADR 18). */
@@ -155,6 +157,28 @@ class PoolMoveRulesTest {
         copy(job, 1);
         copy(job, last);
         assertThat(volume().pool()).isEqualTo(1);
+    }
+
+    /** Protects the parity of a locked snapshot: what was copied keeps the old code for a while. */
+    @Test
+    void aLockedSnapshotWaitsUntilStripesHaveTheStrongerCode() {
+        cluster.applied(
+                new ClusterCommand.SetCoding(other, Optional.of(new ErasureCode(2, 1)), 60));
+        long job = start();
+        cluster.applied(new LockCommand.TakeLocked(Tenants.snapshot(one, "kept"), 3600));
+        cluster.applied(new ClusterCommand.SetCoding(other, Optional.empty(), 60));
+        long last = freeze(job, true);
+        copy(job, 1);
+        copy(job, last);
+        assertThat(volume().pool()).isEqualTo(1);
+
+        long revision = cluster.state().pools().get(other).coding().revision();
+        for (var group : cluster.state().groupsOf(other)) {
+            cluster.applied(
+                    new ClusterCommand.ReportStripes(group.id(), group.primaryEpoch(), revision));
+        }
+        copy(job, freeze(job, true));
+        assertThat(volume().pool()).isEqualTo(other);
     }
 
     /** Protects writes that the owner has admitted since it saw the job paused. */

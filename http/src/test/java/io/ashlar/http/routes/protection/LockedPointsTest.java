@@ -47,4 +47,22 @@ class LockedPointsTest extends MirrorPair {
         }
         south.refuses("DELETE", "volumes/db/snapshots/daily-19700101-0000", "", "is locked");
     }
+
+    @Test
+    void aLockedSnapshotKeepsItsNameAndTheOthersFollowTheSource() {
+        north.ok("PUT", SHOP, "{'volumes': ['db'], 'snapshots': true}");
+        for (String name : List.of("kept", "second", "third")) {
+            north.ok("POST", "snapshots", "{'volumes': ['db'], 'name': '" + name + "'}");
+        }
+        settle();
+        sync(north);
+        south.ok("PUT", "volumes/db/snapshots/kept/lock", "{'seconds': 600}");
+        north.ok("PATCH", "volumes/db/snapshots/kept", "{'name': 'other'}");
+        north.ok("PATCH", "volumes/db/snapshots/second", "{'name': 'kept'}");
+        north.ok("DELETE", "volumes/db/snapshots/third", "");
+        sync(north);
+        assertThat(south.volume("db").layers().snapshotNamed("third")).isEmpty();
+        assertThat(locked("db")).containsExactly("kept");
+        assertThat(south.health("MIRROR")).isEmpty();
+    }
 }

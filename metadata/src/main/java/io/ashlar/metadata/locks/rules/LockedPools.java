@@ -125,10 +125,9 @@ public final class LockedPools {
             Command command, Pool pool, ControlState before, ControlState after) {
         // The control state does not have the voters. Without a setting, there may be more than
         // three.
-        boolean setsCount = command instanceof ClusterCommand.SetVoters;
-        if (setsCount && after.administration().voters() == Administration.VOTERS_AUTO) {
-            return false;
-        }
+        boolean setsCount =
+                command instanceof ClusterCommand.SetVoters
+                        && after.administration().voters() != Administration.VOTERS_AUTO;
         int byDefault = setsCount ? Integer.MAX_VALUE : 3;
         return votersDispensable(after, byDefault)
                 < Math.min(pool.failuresSurvived(), votersDispensable(before, byDefault));

@@ -41,7 +41,6 @@ public final class LockingSchedules {
     /** The most places of a volume that other snapshots leave free under the cluster lock. */
     private static final int VOLUME_RESERVE_MAX = Limits.SNAPSHOTS_PER_VOLUME_MAX / 4;
 
-    private static final int CLUSTER_RESERVE = Limits.SNAPSHOTS_MAX / 16;
     private static final long MINUTE_MILLIS = 60_000;
 
     private LockingSchedules() {}
@@ -192,7 +191,8 @@ public final class LockingSchedules {
                 return noRoom(step, "volume " + volume.name());
             }
         }
-        return all + CLUSTER_RESERVE > Limits.SNAPSHOTS_MAX && !needed(before).isEmpty()
+        return all + Limits.LOCKING_SCHEDULES_RESERVE > Limits.SNAPSHOTS_MAX
+                        && !needed(before).isEmpty()
                 ? noRoom(step, "the cluster")
                 : null;
     }

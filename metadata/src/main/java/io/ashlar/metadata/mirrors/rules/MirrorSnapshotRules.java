@@ -1,6 +1,7 @@
 package io.ashlar.metadata.mirrors.rules;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.locks.LockBook;
 import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.mirrors.MirrorAttributes;
 import io.ashlar.metadata.mirrors.MirrorChange;
@@ -129,7 +130,10 @@ final class MirrorSnapshotRules {
         }
     }
 
-    /** Protection is never removed, and a snapshot of this cluster's own keeps its name. */
+    /**
+     * Protection is never removed, and a snapshot that is locked or this cluster's own keeps its
+     * name.
+     */
     private static void update(MirrorEdit edit, VolumeId id, long layer, MirrorSnapshot wanted)
             throws Refusal {
         requireValid(edit, wanted);
@@ -143,7 +147,12 @@ final class MirrorSnapshotRules {
                 layers.snapshotNamed(wanted.name())
                         .filter(other -> other.layer() != layer)
                         .orElse(null);
-        boolean isAvailable = holder == null || edit.before.extras().isShared(id, holder.layer());
+        LockBook locks = edit.step().isVersion4() ? edit.state().locks() : LockBook.EMPTY;
+        boolean isAvailable =
+                !locks.isLocked(id, layer)
+                        && (holder == null
+                                || (edit.before.extras().isShared(id, holder.layer())
+                                        && !locks.isLocked(id, holder.layer())));
         if (holder != null && isAvailable) {
             layers =
                     layers.changed(

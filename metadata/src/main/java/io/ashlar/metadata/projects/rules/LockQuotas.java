@@ -12,6 +12,8 @@ import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ProjectUsage;
+import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -94,6 +96,37 @@ public final class LockQuotas {
         return null;
     }
 
+    /** Backups and mirrors take snapshots beyond the quotas, and a tenant can keep those. */
+    private static boolean locksTooMuch(StateChange change, String project, ProjectAmounts limits) {
+        ProjectAmounts used = ProjectUsage.ofVolumes(change.after(), project).live();
+        if (!exceeds(used, limits)) {
+            return false;
+        }
+        ProjectAmounts locked = locked(change.after(), project);
+        return exceeds(locked, limits)
+                && locked.snapshots() > locked(change.before(), project).snapshots();
+    }
+
+    private static boolean exceeds(ProjectAmounts amounts, ProjectAmounts limits) {
+        return amounts.snapshots() > limits.snapshots()
+                || amounts.snapshotBytes() > limits.snapshotBytes();
+    }
+
+    private static ProjectAmounts locked(ControlState state, String project) {
+        ProjectAmounts sum = ProjectAmounts.ZERO;
+        for (VolumeId id : state.locks().snapshots().keySet()) {
+            if (state.volumes().get(id) instanceof VolumeRecord volume
+                    && volume.project().equals(project)) {
+                for (SnapshotRecord snapshot : volume.layers().snapshots().values()) {
+                    if (state.locks().isLocked(id, snapshot.layer())) {
+                        sum = sum.plus(ProjectAmounts.ZERO.withSnapshots(1, snapshot.bytes()));
+                    }
+                }
+            }
+        }
+        return sum;
+    }
+
     private static @Nullable String problem(
             StateChange change, String project, ProjectAmounts quotas, long lockSeconds) {
         if (lockSeconds > quotas.lockSeconds()) {
@@ -101,6 +134,9 @@ public final class LockQuotas {
         }
         ProjectAmounts former = needed(change.before(), project);
         ProjectAmounts needed = needed(change.after(), project);
+        if (locksTooMuch(change, project, quotas.plus(needed))) {
+            return " would have more locked snapshots than its quotas allow; wait until locks end";
+        }
         String text =
                 "'s locking schedules would need %s %s, and its quota is %s; let them keep and lock less";
         if (needed.snapshots() > Math.max(quotas.snapshots(), former.snapshots())) {

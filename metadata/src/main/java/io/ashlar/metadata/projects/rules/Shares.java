@@ -3,6 +3,7 @@ package io.ashlar.metadata.projects.rules;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.jobs.JobCommand;
+import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.mirrors.MirrorCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
@@ -27,7 +28,9 @@ public final class Shares {
     public static @Nullable Result refusal(Step step, Command command, ControlState after) {
         for (BoundedCollection collection : BoundedCollection.values()) {
             Result refusal =
-                    isExempt(command, collection) ? null : refusal(step, collection, after);
+                    isExempt(command, collection)
+                            ? null
+                            : refusal(step, collection, after, extra(command, collection));
             if (refusal != null) {
                 return refusal;
             }
@@ -53,6 +56,16 @@ public final class Shares {
         };
     }
 
+    /**
+     * By how much a command may exceed a share, so that other snapshots stop no locking schedule.
+     */
+    private static long extra(Command command, BoundedCollection collection) {
+        return command instanceof LockCommand.RunSchedule
+                        && collection == BoundedCollection.SNAPSHOTS
+                ? Limits.LOCKING_SCHEDULES_RESERVE
+                : 0;
+    }
+
     /** These may add a few spans, and must not be left halfway. */
     private static boolean isCompletion(Command command) {
         return switch (command) {
@@ -68,12 +81,17 @@ public final class Shares {
 
     public static @Nullable Result refusal(
             Step step, BoundedCollection collection, ControlState after) {
+        return refusal(step, collection, after, 0);
+    }
+
+    private static @Nullable Result refusal(
+            Step step, BoundedCollection collection, ControlState after, long extra) {
         if (!collection.mayHaveGrown(step.state(), after)) {
             return null;
         }
         Map<String, Long> amounts = collection.amounts(after);
         long total = total(amounts);
-        long share = collection.max / Limits.PROJECT_SHARE_DIVISOR;
+        long share = collection.max / Limits.PROJECT_SHARE_DIVISOR + extra;
         if (total <= share) {
             return null;
         }
@@ -101,7 +119,7 @@ public final class Shares {
                             + ", and this would be more; "
                             + collection.remedy);
         }
-        long together = collection.max - collection.max / Limits.ADMIN_RESERVE_DIVISOR;
+        long together = collection.max - collection.max / Limits.ADMIN_RESERVE_DIVISOR + extra;
         if (ofProjects(amounts) > Math.max(together, ofProjects(former))) {
             return step.rejected(
                     Reason.QUOTA,
