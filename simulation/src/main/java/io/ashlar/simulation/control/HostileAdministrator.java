@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * Has an administrator's token of a site, and sends random requests about its data, nodes, pools,
- * jobs, schedules, backups, mirrors, projects and locks. Its methods block.
+ * jobs, schedules, backups, mirrors, projects and locks, and those of {@link HostileSettings}. Its
+ * methods block.
  */
 final class HostileAdministrator {
     private static final List<String> NEW_VOLUMES = List.of("a", "b", Tenant.PROJECT + ":a");
@@ -54,7 +55,7 @@ final class HostileAdministrator {
 
     /** Sends one request, or a few that are harmful only together. */
     void step() {
-        switch (random.nextInt(16)) {
+        switch (random.nextInt(20)) {
             case 0, 1, 2 -> changeVolume(volume());
             case 3, 4, 5 -> changeSnapshot(volume());
             case 6, 7 -> changeNode(random.pick(site.cluster().nodes()));
@@ -63,6 +64,18 @@ final class HostileAdministrator {
             case 11 -> changeBackups(random.pick(List.of(Operator.NAME, Operator.NAME, "other")));
             case 12 -> changeMirror(Operator.NAME);
             case 13, 14 -> changeProtection();
+            case 15, 16, 17, 18 -> {
+                String volume = volume();
+                HostileSettings.Request request =
+                        random.pick(
+                                HostileSettings.requests(
+                                        site,
+                                        random,
+                                        volume,
+                                        snapshot(volume),
+                                        random.pick(POOLS)));
+                send(request.kind(), volume, request.send());
+            }
             default -> combine();
         }
     }

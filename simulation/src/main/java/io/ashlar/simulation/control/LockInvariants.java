@@ -3,6 +3,8 @@ package io.ashlar.simulation.control;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.Secret;
+import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.locks.Deadline;
 import io.ashlar.metadata.mirrors.Mirror;
@@ -10,12 +12,14 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.simulation.check.Violation;
+import io.ashlar.simulation.world.SimKeys;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -47,6 +51,7 @@ final class LockInvariants {
     private final SortedMap<VolumeId, SortedMap<Long, Locked>> locked = new TreeMap<>();
     private final SortedMap<VolumeId, Due> due = new TreeMap<>();
     private final Map<Locked, Long> degradedSince = new HashMap<>();
+    private final Map<VolumeId, Optional<Secret>> keys = new HashMap<>();
 
     /** Starts to check the locking schedules that the site has now. */
     LockInvariants(Site site) {
@@ -125,6 +130,14 @@ final class LockInvariants {
             } else if (now() - degradedSince.computeIfAbsent(each, _ -> now()) > REJOIN_NANOS) {
                 throw new Violation(
                         REDUNDANCY, site + " has " + each + " only on " + holders(each));
+            }
+            // A running node has cached the key, so reads would not notice its loss.
+            Optional<Secret> key =
+                    state.volume(each.volume)
+                            .key()
+                            .flatMap(sealed -> VolumeKey.open(SimKeys.CLUSTER, sealed));
+            if (!keys.computeIfAbsent(each.volume, _ -> key).equals(key)) {
+                throw new Violation(REDUNDANCY, site + " has lost the key of " + each);
             }
             if (each.failures > 0 && state.administration().voters() == 1) {
                 throw new Violation(REDUNDANCY, site + " has " + each + ", and one voter");

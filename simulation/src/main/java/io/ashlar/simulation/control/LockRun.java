@@ -5,28 +5,39 @@ import static io.ashlar.simulation.control.Json.of;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Payload;
 import io.ashlar.control.Operations;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlException;
+import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.jobs.JobCommand;
 import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.locks.LockSettings;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.SnapshotRecord;
+import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.simulation.Options;
 import io.ashlar.simulation.SimulatedCluster;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.world.ControlFlaw;
+import io.ashlar.simulation.world.SimKeys;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
+import io.ashlar.volume.IoRequest;
+import io.ashlar.volume.IoResult;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,8 +68,10 @@ public final class LockRun {
      * How much a run has checked.
      *
      * @param requests the kinds of hostile requests that were applied
+     * @param commands the kinds of commands that were proposed during the attack
      */
-    public record Statistics(Set<String> requests, int snapshots, int backups) {}
+    public record Statistics(
+            Set<String> requests, Set<Class<?>> commands, int snapshots, int backups) {}
 
     private final SimWorld world;
     private final SimRandom random;
@@ -68,6 +81,7 @@ public final class LockRun {
     private final Map<Site, LockInvariants> invariants = new LinkedHashMap<>();
     private final Map<Site, Map<LockInvariants.Locked, byte[]>> contents = new HashMap<>();
     private final SortedSet<String> backups = new TreeSet<>();
+    private final Set<Class<?>> commands = new HashSet<>();
     private final WriteHistory history;
     private final Site home;
     private boolean isOver;
@@ -136,6 +150,7 @@ public final class LockRun {
                             checks.onState(state);
                         }
                     });
+            site.cluster().log().observeProposals(this::noteKinds);
             repeat(2 * SimWorld.SECOND, checks::onTick);
             repeat(2 * SimWorld.SECOND, () -> compareContents(site, false));
             thieves.add(new HostileAdministrator(site, clients, random.split()));
@@ -152,22 +167,27 @@ public final class LockRun {
         phase("the delay", this::strengthenAndWait);
         phase("the failures", () -> sites.forEach(this::failDisks));
         return new Statistics(
-                requests, contents.values().stream().mapToInt(Map::size).sum(), backups.size());
+                requests,
+                commands,
+                contents.values().stream().mapToInt(Map::size).sum(),
+                backups.size());
+    }
+
+    private void noteKinds(Command command) {
+        if (!isOver) {
+            commands.add(command.getClass());
+        }
+        switch (command) {
+            case AccessCommand.Administer c -> noteKinds(c.change());
+            case HostCommand.KeepMappings c -> noteKinds(c.change());
+            default -> {}
+        }
     }
 
     private void setUp() {
         new Operator(home, sites.getLast(), clients, random.split(), new ControlInvariants(history))
                 .setUp();
-        home.ensure(
-                clients,
-                "create the tenant's volume",
-                state -> state.volumeNamed(TENANT_VOLUME).isPresent(),
-                api ->
-                        api.volumes.create(
-                                of(
-                                        Schemas.CreateVolume.class,
-                                        "'name':'%s','bytes':65536,'chunkBytes':65536,'pool':'pool'",
-                                        TENANT_VOLUME)));
+        createEncryptedVolume();
         insist(
                 home,
                 "raise the quota",
@@ -194,6 +214,39 @@ public final class LockRun {
         insist(home, "back up", api -> api.policies.run(Operator.NAME));
         while (backups.isEmpty()) {
             noteBackups();
+        }
+    }
+
+    /** Its key is wrapped with the former cluster key, so that a rotation changes it. */
+    private void createEncryptedVolume() {
+        home.ensure(
+                clients,
+                "create the tenant's volume",
+                state -> state.volumeNamed(TENANT_VOLUME).isPresent(),
+                api ->
+                        api.control.submit(
+                                new VolumeCommand.CreateVolume(
+                                                TENANT_VOLUME,
+                                                "pool",
+                                                65536,
+                                                65536,
+                                                512,
+                                                0,
+                                                api.local.self(),
+                                                -1)
+                                        .encrypted(SimKeys.VOLUME)));
+        VolumeId id = home.state().volumeNamed(TENANT_VOLUME).orElseThrow().id();
+        home.ensure(
+                clients,
+                "map the tenant's volume",
+                state -> state.volume(id).anyHostLun() >= 0,
+                api -> api.control.submit(new HostCommand.MapToEveryHost(id, -1)));
+        byte[] data = new byte[Sizes.BLOCK_BYTES];
+        Arrays.fill(data, (byte) 1);
+        var host = new BlockClient("tenant", clients);
+        while (!(host.submit(home.anyNode(), new IoRequest.Write(id, 0, Payload.of(data), false))
+                instanceof IoResult.Done)) {
+            clients.pause(SimWorld.SECOND);
         }
     }
 

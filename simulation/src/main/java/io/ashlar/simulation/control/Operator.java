@@ -31,7 +31,8 @@ import java.util.stream.Stream;
 /** Sets up backups, a schedule and a mirror, uses them, and removes them. Its methods block. */
 final class Operator {
     static final String NAME = "all";
-    private static final String PEER = "peer";
+    static final String PEER = "peer";
+    static final String REPOSITORY_KEY = RepositoryKey.generate(byte[]::new).reveal();
     private static final long PERIOD_SECONDS = 60;
     private static final int KEPT = 2;
     private static final long POLL_NANOS = 200 * SimWorld.MILLI;
@@ -77,7 +78,7 @@ final class Operator {
                     state -> state.volumeNamed(name).isEmpty(),
                     api -> api.volumes.rename(name, new Schemas.RenameVolume("own-" + name)));
         }
-        String key = RepositoryKey.generate(byte[]::new).reveal();
+
         home.ensure(
                 scheduler,
                 "add the repository",
@@ -91,7 +92,7 @@ final class Operator {
                                         null,
                                         null,
                                         null,
-                                        key,
+                                        REPOSITORY_KEY,
                                         null,
                                         null,
                                         null,

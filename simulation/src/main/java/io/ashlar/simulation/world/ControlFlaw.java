@@ -2,6 +2,7 @@ package io.ashlar.simulation.world;
 
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.ClusterCommand.ReconfigureGroup;
@@ -312,6 +313,20 @@ public enum ControlFlaw {
                 return new Result(result.state().withLocks(state.locks()), result.outcome());
             }
             return NONE.apply(state, index, command);
+        }
+    },
+
+    /** A rotation of the cluster keys gives a volume a new key. */
+    KEY_REPLACED {
+        @Override
+        Result apply(ControlState state, long index, Command command) {
+            return NONE.apply(
+                    state,
+                    index,
+                    command instanceof VolumeCommand.ResealVolumeKey(var volume, var expected, _)
+                            ? new VolumeCommand.ResealVolumeKey(
+                                    volume, expected, VolumeKey.create(SimKeys.CLUSTER))
+                            : command);
         }
     },
 

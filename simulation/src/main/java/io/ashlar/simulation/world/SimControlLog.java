@@ -101,6 +101,7 @@ public final class SimControlLog {
     private final Map<NodeId, Long> lostSinceNanos = new TreeMap<>();
     private final Map<NodeId, Integer> nextPositions = new TreeMap<>();
     private final List<Consumer<ControlState>> observers = new ArrayList<>();
+    private Consumer<Command> proposalObserver = _ -> {};
 
     /** The last position in each node's own copy of the log. */
     private final Map<NodeId, Integer> logEnds = new TreeMap<>();
@@ -153,6 +154,11 @@ public final class SimControlLog {
     /** Registers an invariant check that sees every state when it commits. */
     public void observe(Consumer<ControlState> observer) {
         observers.add(observer);
+    }
+
+    /** Sets the observer of the commands that nodes propose. */
+    public void observeProposals(Consumer<Command> observer) {
+        proposalObserver = observer;
     }
 
     ControlState stateAt(int position) {
@@ -445,6 +451,7 @@ public final class SimControlLog {
             delay = random.skewed(settings.commitNanosMax, settings.lateNanosMax);
         }
         boolean lost = random.chance(settings.lostChance);
+        proposalObserver.accept(command);
         world.trace("log: %s proposes %s%s", proposer, command, lost ? " (to be lost)" : "");
         if (!lost) {
             proposals++;

@@ -8,11 +8,14 @@ import java.util.List;
 
 /** Keys for encrypted volumes. Their values do not affect a run's schedule. */
 public final class SimKeys {
-    /** The cluster keys of every node. */
-    public static final ClusterKeys CLUSTER = ClusterKeys.of(List.of(Secret.of(new byte[32])));
+    private static final Secret FORMER = Secret.of(new byte[ClusterKeys.KEY_BYTES]);
 
-    /** The wrapped key of every encrypted volume. */
-    public static final Sealed VOLUME = VolumeKey.create(CLUSTER);
+    /** The cluster keys of every node. */
+    public static final ClusterKeys CLUSTER =
+            ClusterKeys.of(List.of(FORMER, Secret.of("k".repeat(ClusterKeys.KEY_BYTES))));
+
+    /** The wrapped key of every encrypted volume, which a rotation wraps anew. */
+    public static final Sealed VOLUME = VolumeKey.create(ClusterKeys.of(List.of(FORMER)));
 
     private SimKeys() {}
 }

@@ -6,6 +6,8 @@ import io.ashlar.simulation.check.Violation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class LockRunTest {
     private static final int SEEDS_DEFAULT = 4;
     private static final int MUTANT_SEEDS_MAX = 12;
+    private static final int COVERAGE_SEEDS_MAX = 12;
 
     @Test
     @Tag("long")
@@ -23,14 +26,21 @@ final class LockRunTest {
         Long only = Long.getLong("sim.seed");
         long first = only == null ? 1 : only;
         long last = only == null ? Long.getLong("sim.controlSeeds", SEEDS_DEFAULT) : only;
-        for (long seed = first; seed <= last; seed++) {
+        Set<String> missing = only == null ? CommandKinds.toIssue() : new TreeSet<>();
+        for (long seed = first;
+                seed <= last || (!missing.isEmpty() && seed <= COVERAGE_SEEDS_MAX);
+                seed++) {
             LockRun.Statistics run = execute(seed, only != null);
             System.out.printf(
                     "locks: seed %d, %d kinds of requests applied, %d snapshots and %d backups checked%n",
                     seed, run.requests().size(), run.snapshots(), run.backups());
             assertThat(run.requests()).hasSizeGreaterThan(20);
             assertThat(run.snapshots()).isGreaterThan(8);
+            run.commands().forEach(kind -> missing.remove(kind.getSimpleName()));
         }
+        assertThat(missing)
+                .as("commands that are neither issued nor listed in CommandKinds")
+                .isEmpty();
     }
 
     private static LockRun.Statistics execute(long seed, boolean isTraced) throws IOException {
