@@ -5,35 +5,57 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.NodeApi;
 import io.ashlar.systemtests.cluster.Waiting;
-import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.load.LoadPlan;
 import io.ashlar.systemtests.load.VerifyingLoad;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import io.ashlar.systemtests.overload.BulkLoad;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /**
  * Load alone causes no failover with the default timers. {@code -Dashlar.minutes=60} for a long
  * run.
  */
-@Order(56)
-@ExtendWith(WithCluster.class)
+@Order(6)
 @Tag("failover")
 final class FullLoadIT {
+    private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
+    private static final Path DIRECTORY = Path.of(System.getProperty("ashlar.target"), "full-load");
+
+    /** The smallest heap that gets a server's garbage collector. */
+    private static final List<String> HEAP = List.of("--heap", "2g");
+
     private static final int MINUTES = Integer.getInteger("ashlar.minutes", 1);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
 
     @Test
-    void noRoleMovesAndNoReplicaIsRemoved(DevCluster cluster) throws Exception {
+    void noRoleMovesAndNoReplicaIsRemoved() throws Exception {
+        var cluster =
+                new DevCluster(
+                        HOME,
+                        DIRECTORY,
+                        DevCluster.Site.LOOPBACK,
+                        Integer.getInteger("ashlar.portOffset", 0) + 300,
+                        HEAP,
+                        Map.of());
+        cluster.destroy();
+        try (cluster) {
+            cluster.start();
+            load(cluster);
+        }
+        cluster.destroy();
+    }
+
+    private static void load(DevCluster cluster) throws Exception {
         int lun = cluster.volume("small-io", "256MiB");
         var small = new VerifyingLoad(LoadPlan.DEFAULT.withWorkers(24, 8));
         try (MultipathClient host =
