@@ -5,13 +5,10 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.metadata.cluster.PgConfig;
-import io.ashlar.metadata.model.Command;
-import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.replication.coding.StripeMap;
 import io.ashlar.simulation.faults.FaultTarget;
 import io.ashlar.simulation.workload.CloneWorkload;
-import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimWorld;
@@ -25,11 +22,7 @@ import org.jspecify.annotations.Nullable;
 public interface Testbed extends FaultTarget {
     SimWorld world();
 
-    SimControlLog log();
-
     ControlState newest();
-
-    Outcome submit(Command command);
 
     /** Of a random node that is up; null if none is. */
     CloneWorkload.@Nullable Tools tools();
