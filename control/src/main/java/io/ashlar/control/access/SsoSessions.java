@@ -42,7 +42,7 @@ final class SsoSessions {
 
     /**
      * Empty unless a sign-in has created the token. A session's descendants inherit its creator
-     * when it ends, but nobody can name a token after its own hash.
+     * when it ends, so the name must also match the token's hash, which a caller cannot predict.
      */
     static Optional<String> personOf(ApiToken token) {
         return token.creator().startsWith(CREATOR_PREFIX)

@@ -14,7 +14,7 @@ public final class SimKeys {
     public static final ClusterKeys CLUSTER =
             ClusterKeys.of(List.of(FORMER, Secret.of("k".repeat(ClusterKeys.KEY_BYTES))));
 
-    /** The wrapped key of every encrypted volume, which a rotation wraps anew. */
+    /** The wrapped key of every encrypted volume, which a key rotation rewraps. */
     public static final Sealed VOLUME = VolumeKey.create(ClusterKeys.of(List.of(FORMER)));
 
     private SimKeys() {}
