@@ -49,7 +49,7 @@ kubernetesApi: ""
 # Publish the project's free capacity as CSIStorageCapacity objects.
 capacityTracking: true
 
-# By name; null removes one. Each may also have default, reclaimPolicy, volumeBindingMode and mountOptions.
+# By name; null or false removes one. Each may also have default, reclaimPolicy, volumeBindingMode and mountOptions.
 storageClasses:
   ashlar:
     parameters: {protocol: nvme-tcp, csi.storage.k8s.io/fstype: ext4}
@@ -67,6 +67,12 @@ attributesClasses:
 # The Kubernetes API for changed blocks. It needs the SnapshotMetadataService CRD.
 snapshotMetadata:
   enabled: false
+  # Make the snapshot class the driver's default, unless it has another. Members of group snapshots need a default.
+  defaultClass: true
+  # A TLS Secret for ashlar-csi-snapshot-metadata.NAMESPACE, and the PEM certificate of its CA. Without them the chart
+  # generates a certificate, and can keep it only if Helm reaches the cluster. Argo CD and `helm template` need both.
+  existingSecret: ""
+  ca: ""
   # Of the generated certificate.
   validDays: 3650
 

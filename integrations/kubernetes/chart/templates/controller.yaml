@@ -111,5 +111,6 @@ spec:
             secretName: {{ .Values.existingSecret | default "ashlar-csi" | quote }}
         {{- if .Values.snapshotMetadata.enabled }}
         - name: tls
-          secret: {secretName: ashlar-csi-snapshot-metadata}
+          secret:
+            secretName: {{ .Values.snapshotMetadata.existingSecret | default "ashlar-csi-snapshot-metadata" | quote }}
         {{- end }}

@@ -4,6 +4,18 @@
 {{- end }}
 {{- $name := "ashlar-csi-snapshot-metadata" }}
 {{- $host := printf "%s.%s" $name .Release.Namespace }}
+{{- $caCert := b64enc (.Values.snapshotMetadata.ca | default "") }}
+{{- if .Values.snapshotMetadata.existingSecret }}
+{{- $pem := b64dec $caCert }}
+{{- if or (not (contains "-----BEGIN CERTIFICATE-----" $pem)) (contains "PRIVATE KEY" $pem) }}
+{{- fail "snapshotMetadata.ca must be a PEM certificate without a key; add --set-file snapshotMetadata.ca=FILE" }}
+{{- end }}
+{{- if eq .Values.snapshotMetadata.existingSecret $name }}
+{{- fail (printf "the name %s is reserved for the generated Secret, which Helm would delete; choose another" $name) }}
+{{- end }}
+{{- else if $caCert }}
+{{- fail "snapshotMetadata.ca needs snapshotMetadata.existingSecret, the name of a TLS Secret from that CA" }}
+{{- else }}
 {{- /* An upgrade keeps the certificate. Deleting the Secret first renews it. */}}
 {{- $files := (lookup "v1" "Secret" .Release.Namespace $name).data }}
 {{- if not $files }}
@@ -12,6 +24,7 @@
 {{- $server := genSignedCert $host nil (list $host (print $host ".svc")) $days $ca }}
 {{- $files = dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $server.Cert) "tls.key" (b64enc $server.Key) }}
 {{- end }}
+{{- $caCert = index $files "ca.crt" }}
 apiVersion: v1
 kind: Secret
 metadata:
@@ -19,6 +32,7 @@ metadata:
   namespace: {{ .Release.Namespace }}
 type: kubernetes.io/tls
 data: {{ toJson $files }}
+{{- end }}
 ---
 apiVersion: v1
 kind: Service
@@ -39,5 +53,5 @@ metadata:
 spec:
   address: {{ $host }}:6443
   audience: {{ $host }}
-  caCert: {{ index $files "ca.crt" }}
+  caCert: {{ $caCert }}
 {{- end }}

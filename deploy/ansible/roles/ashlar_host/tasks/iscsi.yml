@@ -15,6 +15,36 @@
         creates: /etc/multipath.conf
       when: ashlar_packages_manager == 'dnf'
 
+    - name: Look for the initiator name
+      ansible.builtin.command: grep -qs '^[[:space:]]*InitiatorName=[^[:space:]]' /etc/iscsi/initiatorname.iscsi
+      register: ashlar_host_has_name
+      changed_when: false
+      failed_when: false
+      check_mode: false
+
+    # RHEL 9 creates it at the first start of iscsid. Debian's images have GenerateName=yes until then.
+    - name: Give the initiator a name
+      when: ashlar_host_has_name.rc != 0
+      block:
+        - name: Generate the name
+          ansible.builtin.command: iscsi-iname
+          register: ashlar_host_new_name
+          changed_when: false
+          check_mode: false
+
+        - name: Write the name
+          ansible.builtin.lineinfile:
+            path: /etc/iscsi/initiatorname.iscsi
+            regexp: ^\s*(GenerateName|InitiatorName)=
+            line: InitiatorName={{ ashlar_host_new_name.stdout }}
+            create: true
+            mode: "0644"
+
+        - name: Show the name
+          ansible.builtin.debug:
+            msg: Add {{ ashlar_host_new_name.stdout }} to ashlar_initiators, and run install.yml again.
+          when: not ansible_check_mode
+
     - name: Make the directory for multipath's drop-ins
       ansible.builtin.file:
         path: /etc/multipath/conf.d

@@ -228,14 +228,88 @@ class ManifestsIT {
                         .formatted(service.path("address").asString().split(":")[0]));
     }
 
+    /** The metadata sidecar fails for a group snapshot's member unless there is exactly one. */
     @Test
     @Order(10)
+    void theDriverHasOneDefaultSnapshotClass() throws Exception {
+        assertThat(defaultSnapshotClasses()).containsExactly("ashlar");
+
+        kubectl.create(
+                """
+                apiVersion: snapshot.storage.k8s.io/v1
+                kind: VolumeSnapshotClass
+                metadata:
+                  name: retained
+                  annotations: {snapshot.storage.kubernetes.io/is-default-class: "true"}
+                driver: csi.ashlar.io
+                deletionPolicy: Retain
+                """);
+        shell("helm upgrade -n ashlar-csi ashlar-csi *.tgz --reset-then-reuse-values");
+        assertThat(defaultSnapshotClasses()).containsExactly("retained");
+    }
+
+    private static List<String> defaultSnapshotClasses() throws Exception {
+        String annotation =
+                "/metadata/annotations/snapshot.storage.kubernetes.io~1is-default-class";
+        return kubectl.list("volumesnapshotclasses").stream()
+                .filter(each -> each.at(annotation).asString("").equals("true"))
+                .map(each -> each.at("/metadata/name").asString())
+                .toList();
+    }
+
+    /** Argo CD renders without the cluster, and syncs until its output equals what is there. */
+    @Test
+    @Order(11)
+    void withItsOwnCertificateEachRenderIsTheSame() throws Exception {
+        String render =
+                """
+                helm template ashlar-csi *.tgz -n ashlar-csi --set api={a},existingSecret=s \
+                -a cbt.storage.k8s.io/v1beta1/SnapshotMetadataService --set snapshotMetadata.enabled=true\s\
+                """;
+        String secret = "--set snapshotMetadata.existingSecret=own ";
+        String ca = "--set-file snapshotMetadata.ca=service-ca.crt ";
+        String first = shell(render + secret + ca);
+        assertThat(shell(render + secret + ca)).isEqualTo(first);
+        assertThat(first)
+                .contains("secretName: \"own\"", "caCert: " + shell("base64 -w 0 service-ca.crt"))
+                .doesNotContain("kind: Secret");
+        shell(render + secret + ca + "| kubectl apply --dry-run=server --validate=strict -f -");
+
+        assertThat(controlPlane.shell(directory, render + secret).errors())
+                .contains("--set-file snapshotMetadata.ca=");
+        assertThat(controlPlane.shell(directory, render + ca).errors())
+                .contains("needs snapshotMetadata.existingSecret");
+    }
+
+    @Test
+    @Order(12)
+    void theChartCanBeASubchart() throws Exception {
+        Path parent = Files.createDirectories(directory.resolve("platform/charts")).getParent();
+        Files.writeString(
+                parent.resolve("Chart.yaml"),
+                """
+                apiVersion: v2
+                name: platform
+                version: 1.0.0
+                dependencies: [{name: ashlar-csi, version: "*", alias: storage, condition: storage.enabled}]
+                """);
+        Files.writeString(
+                parent.resolve("values.yaml"),
+                "storage: {enabled: true, api: [a], existingSecret: s, storageClasses: {ashlar-xfs: false}}");
+        assertThat(shell("cp *.tgz platform/charts && helm template platform"))
+                .contains("kind: DaemonSet", "\"ashlar-iscsi\"")
+                .doesNotContain("\"ashlar-xfs\"");
+        assertThat(shell("helm template platform --set storage.enabled=false")).isBlank();
+    }
+
+    @Test
+    @Order(13)
     void helmRemovesTheDriver() throws Exception {
         shell(Manual.find("`(helm uninstall .*?)`").getFirst());
         assertThat(kubectl.run("get -o name " + CLUSTER_KINDS)).doesNotContain("ashlar");
     }
 
-    private static void shell(String commands) throws Exception {
-        controlPlane.shell(directory, commands).orThrow();
+    private static String shell(String commands) throws Exception {
+        return controlPlane.shell(directory, commands).orThrow().output();
     }
 }
