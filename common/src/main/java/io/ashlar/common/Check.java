@@ -31,7 +31,11 @@ public final class Check {
             String message = String.format(Locale.ROOT, format, arguments);
             InvariantViolation violation = new InvariantViolation(message);
             if (haltOnViolation) {
-                LOG.error("invariant broken, halting: {}", message, violation);
+                LOG.error(
+                        LogMarkers.LAST_MESSAGE,
+                        "invariant broken, halting: {}",
+                        message,
+                        violation);
                 Runtime.getRuntime().halt(70);
             }
             throw violation;

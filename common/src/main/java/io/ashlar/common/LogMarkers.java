@@ -18,5 +18,8 @@ public final class LogMarkers {
     /** The message has several lines on purpose, and no text from outside. Raises no condition. */
     public static final Marker MULTILINE = MarkerFactory.getMarker("MULTILINE");
 
+    /** The process ends after this message, so the caller waits briefly until it is written. */
+    public static final Marker LAST_MESSAGE = MarkerFactory.getMarker("LAST_MESSAGE");
+
     private LogMarkers() {}
 }

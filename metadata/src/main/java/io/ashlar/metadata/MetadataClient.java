@@ -68,7 +68,7 @@ public interface MetadataClient {
 
     /** That contact in detail. Does not block. */
     default LeaderContact leaderContact() {
-        return LeaderContact.FOLLOWING;
+        return LeaderContact.UNKNOWN;
     }
 
     /**

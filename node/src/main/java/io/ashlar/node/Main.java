@@ -1,6 +1,7 @@
 package io.ashlar.node;
 
 import io.ashlar.common.Check;
+import io.ashlar.common.LogMarkers;
 import io.ashlar.common.files.NativeLibraries;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.configuration.FileNames;
@@ -94,8 +95,8 @@ public final class Main {
 
     /** Prints one line to standard error and the log, and exits. */
     private static void exit(OperatorException e) {
-        LOG.error("{}", e.getMessage());
-        LOG.debug("caused by", e);
+        LOG.debug("the node exits", e);
+        LOG.error(LogMarkers.LAST_MESSAGE, "{}", e.getMessage());
         System.err.println("ashlar-node: " + e.getMessage());
         System.exit(e.exitCode());
     }

@@ -82,7 +82,7 @@ public interface ConsensusEngine extends AutoCloseable {
 
     /** Does not block. */
     default LeaderContact leaderContact() {
-        return LeaderContact.FOLLOWING;
+        return LeaderContact.UNKNOWN;
     }
 
     /** Stops the engine. The state machine gets no calls after this returns. */

@@ -18,8 +18,8 @@ public record LeaderContact(
         this(isLeader, silenceNanos, canConnect, Optional.empty());
     }
 
-    /** A follower without any problem, or an engine that cannot tell. */
-    public static final LeaderContact FOLLOWING = new LeaderContact(false, 0, true);
+    /** Of an engine that cannot tell, as while it restarts. It shows no problem. */
+    public static final LeaderContact UNKNOWN = new LeaderContact(false, 0, true);
 
     public static final LeaderContact NO_LEADER = new LeaderContact(false, Long.MAX_VALUE, true);
 }

@@ -9,6 +9,7 @@ import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.failover.FailoverTimers;
+import io.ashlar.metadata.ratis.links.LinkProbes;
 import io.ashlar.metadata.ratis.server.SilentPeers;
 import io.ashlar.metadata.ratis.server.StaleLog;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.ashlar.metadata.ratis;
 
 import io.ashlar.common.Check;
 import io.ashlar.metadata.engine.EngineConfig;
+import io.ashlar.metadata.ratis.links.Address;
 import io.ashlar.metadata.ratis.server.GuardedGrpc;
 import java.io.File;
 import java.time.Duration;
@@ -144,22 +145,5 @@ final class RatisProperties {
     static TimeDuration time(Duration duration) {
         return TimeDuration.valueOf(
                 duration.toMillis(), java.util.concurrent.TimeUnit.MILLISECONDS);
-    }
-
-    /** A {@code host:port}; an IPv6 host is in brackets. */
-    record Address(String host, int port) {
-        static Address parse(String text) {
-            int colon = text.lastIndexOf(':');
-            Check.argument(colon > 0, "%s is no host:port address", text);
-            String host = text.substring(0, colon);
-            if (host.startsWith("[") && host.endsWith("]")) {
-                host = host.substring(1, host.length() - 1);
-            }
-            try {
-                return new Address(host, Integer.parseInt(text.substring(colon + 1)));
-            } catch (NumberFormatException e) {
-                throw new IllegalArgumentException(text + " is no host:port address", e);
-            }
-        }
     }
 }

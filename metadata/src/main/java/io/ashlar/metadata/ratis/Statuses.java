@@ -110,7 +110,7 @@ final class Statuses {
     static LeaderContact leaderContact(RaftServer.Division division, Predicate<NodeId> isDown) {
         DivisionInfo info = division.getInfo();
         if (info.getLifeCycleState() != LifeCycle.State.RUNNING) {
-            return LeaderContact.FOLLOWING;
+            return LeaderContact.UNKNOWN;
         }
         RoleInfoProto role = info.getRoleInfoProto();
         if (role.hasLeaderInfo()) {

@@ -6,6 +6,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.ashlar.common.LogMarkers;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -14,23 +16,21 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Marker;
 
 /**
  * Writes log events on its own thread, so that a hung disk or a blocked console stalls no caller.
- * Unlike logback's {@code AsyncAppender}, it waits briefly for an error, which may be the last
- * message before the process halts, and it reports the events that it drops. Thread-safe.
+ * Unlike logback's {@code AsyncAppender}, it waits briefly for the last message before the process
+ * halts, and it reports the events that it drops. Thread-safe.
  */
 final class BackgroundAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     static final int EVENTS_MAX = 16_384;
-    private static final long ERROR_WAIT_MILLIS = 500;
+    private static final long LAST_WAIT_MILLIS = 500;
     private static final long STOP_WAIT_MILLIS = 2_000;
 
     private final Appender<ILoggingEvent> target;
     private final ThreadPoolExecutor writer;
     private final AtomicLong dropped = new AtomicLong();
-
-    /** Set when a wait has timed out, until the next write has returned. */
-    private volatile boolean isStalled;
 
     BackgroundAppender(LoggerContext context, Appender<ILoggingEvent> target) {
         this.target = target;
@@ -51,13 +51,14 @@ final class BackgroundAppender extends UnsynchronizedAppenderBase<ILoggingEvent>
         event.prepareForDeferredProcessing();
         try {
             Future<?> written = writer.submit(() -> write(event));
-            if (event.getLevel().isGreaterOrEqual(Level.ERROR) && !isStalled) {
-                written.get(ERROR_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            List<Marker> markers = event.getMarkerList();
+            if (markers != null && markers.contains(LogMarkers.LAST_MESSAGE)) {
+                written.get(LAST_WAIT_MILLIS, TimeUnit.MILLISECONDS);
             }
         } catch (RejectedExecutionException | ExecutionException _) {
             dropped.incrementAndGet();
         } catch (TimeoutException _) {
-            isStalled = true;
+            // The process must not continue because its log is blocked.
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -65,7 +66,7 @@ final class BackgroundAppender extends UnsynchronizedAppenderBase<ILoggingEvent>
 
     private void write(ILoggingEvent event) {
         target.doAppend(event);
-        isStalled = false;
+
         if (dropped.get() > 0 && writer.getQueue().isEmpty()) {
             target.doAppend(
                     new LoggingEvent(

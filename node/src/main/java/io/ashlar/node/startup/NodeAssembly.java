@@ -8,6 +8,7 @@ import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.HostPort;
+import io.ashlar.common.LogMarkers;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
@@ -572,7 +573,7 @@ public final class NodeAssembly implements AutoCloseable {
      * shutdown would give it time to violate them. The supervisor restarts the node.
      */
     private static void halt(String reason) {
-        LOG.error("halting: {}", reason);
+        LOG.error(LogMarkers.LAST_MESSAGE, "halting: {}", reason);
         System.err.println("ashlar-node: halting: " + reason);
         Runtime.getRuntime().halt(OperatorException.EXIT_START);
     }

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.AppenderBase;
+import io.ashlar.common.LogMarkers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,7 +51,7 @@ class BackgroundAppenderTest {
     @Test
     void aHungDiskBlocksNoCallerAndTheLossIsReported() {
         for (int i = 0; i < 1 + BackgroundAppender.EVENTS_MAX + 7; i++) {
-            log.error("event {}", i);
+            log.error(i == 0 ? LogMarkers.LAST_MESSAGE : null, "event {}", i);
         }
         disk.complete(null);
         appender.stop();
@@ -61,10 +62,20 @@ class BackgroundAppenderTest {
     }
 
     @Test
-    void anErrorIsWrittenWithItsPredecessorsBeforeTheCallerContinues() {
+    void noOtherErrorWaitsForTheDisk() {
+        Thread caller = Thread.ofPlatform().start(() -> log.error("a disk has failed"));
+
+        while (caller.isAlive()) {
+            assertThat(caller.getState()).isNotEqualTo(Thread.State.TIMED_WAITING);
+            Thread.onSpinWait();
+        }
+    }
+
+    @Test
+    void theLastMessageIsWrittenWithItsPredecessorsBeforeTheCallerContinues() {
         disk.completeOnTimeout(null, 20, TimeUnit.MILLISECONDS);
         log.info("first");
-        log.error("halting");
+        log.error(LogMarkers.LAST_MESSAGE, "halting");
 
         assertThat(lines).hasSize(2).last().asString().endsWith("halting");
     }

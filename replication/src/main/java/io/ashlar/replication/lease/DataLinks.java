@@ -162,11 +162,11 @@ public final class DataLinks {
 
     /**
      * Restarts the test of a link, because the event loop at either end is busy. It then neither
-     * sends nor reads probes, whatever the state of the link.
+     * sends nor reads probes, whatever the state of the link. A broken link stays broken.
      */
     public synchronized void onProbesLate(NodeId other) {
         Peer peer = peers.get(other);
-        if (peer != null) {
+        if (peer != null && !(peer.isSilent && peersSilentFor(BROKEN_NANOS).contains(other))) {
             peer.steadyNanos = clock.nanos();
         }
     }

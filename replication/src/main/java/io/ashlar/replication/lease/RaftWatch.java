@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +37,10 @@ public final class RaftWatch {
     private final NodeId self;
     private final Clock clock;
     private final MetadataClient metadata;
+    private final IntSupplier nodeCount;
     private final Map<NodeId, Long> askedNanos = new HashMap<>();
     private final Map<NodeId, Long> unconnectedNanos = new HashMap<>();
-    private LeaderContact contact = LeaderContact.FOLLOWING;
+    private LeaderContact contact = LeaderContact.UNKNOWN;
     private long polledNanos;
     private long contactNanos;
 
@@ -50,7 +52,8 @@ public final class RaftWatch {
     private volatile boolean lacksRaft;
     private volatile boolean isUnreachableLeader;
 
-    public RaftWatch(NodeId self, Clock clock, MetadataClient metadata) {
+    public RaftWatch(NodeId self, Clock clock, MetadataClient metadata, IntSupplier nodeCount) {
+        this.nodeCount = nodeCount;
         this.self = self;
         this.clock = clock;
         this.metadata = metadata;
@@ -68,7 +71,10 @@ public final class RaftWatch {
         return lacksRaft;
     }
 
-    /** Whether this node leads and reaches the voters, but they cannot connect to it. */
+    /**
+     * Whether this node leads and reaches the voters, but they, or most nodes, cannot connect to
+     * it.
+     */
     public boolean isUnreachableLeader() {
         return isUnreachableLeader;
     }
@@ -84,6 +90,9 @@ public final class RaftWatch {
             return Optional.empty();
         }
         LeaderContact present = metadata.leaderContact();
+        if (lacksRaft && present.equals(LeaderContact.UNKNOWN)) {
+            present = LeaderContact.NO_LEADER;
+        }
         return update(present, now)
                 ? Optional.of(
                         present.canConnect() ? Signal.LEADER_WANTED : Signal.LEADER_UNREACHABLE)
@@ -103,10 +112,7 @@ public final class RaftWatch {
         boolean isSilent = now - contactNanos > SILENCE_NANOS_MAX;
         hasContact = !isSilent;
         isUnreachableLeader =
-                present.isLeader()
-                        && !isSilent
-                        && present.canConnect()
-                        && isMajority(unconnectedNanos, now);
+                present.isLeader() && !isSilent && present.canConnect() && isBlocked(now);
         if (present.isLeader() && (isSilent || isUnreachableLeader)) {
             evidenceNanos = now;
         }
@@ -131,6 +137,12 @@ public final class RaftWatch {
             LOG.info("{} no longer counts as lacking Raft", self);
         }
         lacksRaft = lacks;
+    }
+
+    /** Whether most voters cannot connect to this leader, or most of all nodes. */
+    private boolean isBlocked(long now) {
+        return isMajority(unconnectedNanos, now)
+                || 2 * unconnectedNanos.size() > nodeCount.getAsInt();
     }
 
     private boolean isMajority(Map<NodeId, Long> questionNanos, long now) {
@@ -160,7 +172,8 @@ public final class RaftWatch {
         }
         return !lacksRaft
                 && now - polledNanos < QUESTION_VALID_NANOS
-                && !isMajority(askedNanos, now);
+                && !isMajority(askedNanos, now)
+                && !isBlocked(now);
     }
 
     /**

@@ -177,7 +177,11 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
                         leases,
                         new TieBreak(transport.self().node(), clock, metadata, leases),
                         dataLinks,
-                        new RaftWatch(transport.self().node(), clock, metadata),
+                        new RaftWatch(
+                                transport.self().node(),
+                                clock,
+                                metadata,
+                                () -> metadata.state().nodes().size()),
                         latencies::slowness,
                         counters,
                         new HandOvers(settings.handOversMax()),

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Through which leader a takeover may be requested (docs/protocol.md, "Nodes without Raft"). */
@@ -20,8 +21,9 @@ final class RaftWatchTest {
     private static final NodeId OTHER = new NodeId(3);
 
     private long now = POLL_NANOS;
-    private LeaderContact contact = LeaderContact.FOLLOWING;
-    private final RaftWatch watch = new RaftWatch(SELF, () -> now, metadata());
+    private int nodeCount = 3;
+    private LeaderContact contact = LeaderContact.UNKNOWN;
+    private final RaftWatch watch = new RaftWatch(SELF, () -> now, metadata(), () -> nodeCount);
 
     @Test
     void aLeaderDoesNotCountForATakeoverFromItself() {
@@ -58,6 +60,37 @@ final class RaftWatchTest {
         watch.onLeaderWanted(OTHER, canConnect);
         poll(new LeaderContact(true, 0, true), 1);
         assertThat(watch.isUnreachableLeader()).isEqualTo(!canConnect);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, false", "7, true"})
+    void aLeaderIsAlsoUnreachableIfMostNodesCannotConnect(int listeners, boolean isUnreachable) {
+        // Protects the listeners from a firewall on the leader that admits only the voters.
+        nodeCount = 12;
+        poll(new LeaderContact(true, 0, true), 1);
+        boolean isAnswered = false;
+        for (int i = 0; i < listeners; i++) {
+            isAnswered = watch.onLeaderWanted(new NodeId(4 + i), false);
+        }
+
+        poll(new LeaderContact(true, 0, true), 1);
+
+        assertThat(isAnswered).isNotEqualTo(isUnreachable);
+        assertThat(watch.isUnreachableLeader()).isEqualTo(isUnreachable);
+    }
+
+    @Test
+    void aRestartOfTheEngineNeitherBeginsNorEndsTheVerdict() {
+        poll(LeaderContact.UNKNOWN, 10);
+        assertThat(watch.onLeaderWorks()).isFalse();
+        poll(LeaderContact.NO_LEADER, 5);
+        watch.onLeaderWorks();
+
+        poll(LeaderContact.UNKNOWN, 2);
+        assertThat(watch.lacksRaft()).isTrue();
+
+        poll(new LeaderContact(false, 0, true, Optional.of(LEADER)), 1);
+        assertThat(watch.lacksRaft()).isFalse();
     }
 
     private void poll(LeaderContact present, int times) {

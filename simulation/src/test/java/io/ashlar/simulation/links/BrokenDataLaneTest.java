@@ -134,6 +134,20 @@ final class BrokenDataLaneTest {
         assertThat(group()).isEqualTo(before);
     }
 
+    @Test
+    void aBusyEventLoopDoesNotHealABrokenLink() {
+        start(1, Shape.THREE.cluster, PgRules.ALL);
+        NodeId faulty = group().primary();
+        List<NodeId> healthy = allBut(List.of(faulty));
+        cluster.log().handOver(healthy.getFirst());
+        healthy.forEach(other -> Fault.BLOCKED.between(cluster.network(), faulty, other));
+        longestPause(healthy, () -> {});
+
+        cluster.network().delayProbes(faulty, SECOND);
+
+        longestPause(healthy, () -> assertThat(isolated()).containsExactly(faulty));
+    }
+
     private void breakPrimary(long seed, Shape shape, Fault fault, PgRules rules) {
         start(seed, shape.cluster, rules);
         NodeId faulty = group().primary();

@@ -31,6 +31,7 @@ public final class Readiness {
     private final FenceRules rules;
     private final Ingress ingress;
     private boolean isCatchingUp;
+    private boolean wasConnected;
     private volatile boolean hasCaughtUp;
     private volatile boolean refusesHosts;
 
@@ -67,6 +68,7 @@ public final class Readiness {
 
     /** Called at the start, and then about every heartbeat interval. */
     public void onTimer() {
+        wasConnected |= isReady() && !connectivity.isIsolated();
         if (hasCaughtUp && staysIsolated() && !servesAlone()) {
             closePaths();
         } else if (!isCatchingUp && (refusesHosts || !hasCaughtUp)) {
@@ -102,12 +104,14 @@ public final class Readiness {
 
     /** Repeated, since a login may have been under way. */
     private void closePaths() {
-        if (!refusesHosts) {
+        if (!refusesHosts && wasConnected) {
             LOG.warn(
                     "{} is isolated and closes its hosts' connections; check its links to the other nodes, on all ports",
                     self);
-            refusesHosts = true;
+        } else if (!refusesHosts) {
+            LOG.info("{} accepts no hosts until it reaches the other nodes on all ports", self);
         }
+        refusesHosts = true;
         ingress.forEachAssociation((_, events) ->
                 events.accept(new AssociationEvent.MustClose("this node is isolated")));
     }

@@ -1,9 +1,6 @@
-package io.ashlar.metadata.ratis;
+package io.ashlar.metadata.ratis.links;
 
 import io.ashlar.common.NodeId;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,8 +17,8 @@ import java.util.function.Function;
  * its connections. An outage that fits between two probes leaves less than 2 s of backoff.
  * Thread-safe; each peer is probed on its own virtual thread.
  */
-final class LinkProbes implements AutoCloseable {
-    private static final int CONNECT_TIMEOUT_MILLIS = 500;
+public final class LinkProbes implements AutoCloseable {
+
     private static final long INTERVAL_UP_MILLIS = 1_000;
     private static final long INTERVAL_DOWN_MILLIS = 200;
 
@@ -33,7 +30,7 @@ final class LinkProbes implements AutoCloseable {
     private volatile Set<NodeId> inUse = Set.of();
     private volatile boolean isClosed;
 
-    LinkProbes(Function<NodeId, Optional<String>> addresses, Consumer<NodeId> onHealed) {
+    public LinkProbes(Function<NodeId, Optional<String>> addresses, Consumer<NodeId> onHealed) {
         this.addresses = addresses;
         this.onHealed = onHealed;
     }
@@ -44,7 +41,7 @@ final class LinkProbes implements AutoCloseable {
      * @param members all peers; one that is down is probed until it is back or no longer a member
      * @param inUse the members that this node sends requests to in its current role
      */
-    void watch(Set<NodeId> members, Set<NodeId> inUse) {
+    public void watch(Set<NodeId> members, Set<NodeId> inUse) {
         this.members = Set.copyOf(members);
         this.inUse = Set.copyOf(inUse);
         for (NodeId peer : inUse) {
@@ -55,16 +52,17 @@ final class LinkProbes implements AutoCloseable {
     }
 
     /** Whether the last probe of a peer has failed. */
-    boolean isDown(NodeId peer) {
+    public boolean isDown(NodeId peer) {
         return down.contains(peer);
     }
 
     private void run(NodeId peer) {
         boolean isDown = false;
+        var port = new PortProbe();
         try {
             while (!isClosed && (isDown ? members : inUse).contains(peer)) {
                 boolean wasDown = isDown;
-                isDown = addresses.apply(peer).filter(LinkProbes::accepts).isEmpty();
+                isDown = addresses.apply(peer).filter(port::accepts).isEmpty();
                 if (isDown) {
                     down.add(peer);
                 } else if (wasDown) {
@@ -78,17 +76,6 @@ final class LinkProbes implements AutoCloseable {
         } finally {
             down.remove(peer);
             threads.remove(peer);
-        }
-    }
-
-    private static boolean accepts(String address) {
-        try (Socket socket = new Socket()) {
-            RatisProperties.Address parsed = RatisProperties.Address.parse(address);
-            socket.connect(
-                    new InetSocketAddress(parsed.host(), parsed.port()), CONNECT_TIMEOUT_MILLIS);
-            return true;
-        } catch (IOException | IllegalArgumentException _) {
-            return false;
         }
     }
 
