@@ -264,7 +264,7 @@ class ManifestsIT {
         String render =
                 """
                 helm template ashlar-csi *.tgz -n ashlar-csi --set api={a},existingSecret=s \
-                -a cbt.storage.k8s.io/v1beta1/SnapshotMetadataService --set snapshotMetadata.enabled=true\s\
+                -a cbt.storage.k8s.io/v1beta1/SnapshotMetadataService --set snapshotMetadata.enabled=true \
                 """;
         String secret = "--set snapshotMetadata.existingSecret=own ";
         String ca = "--set-file snapshotMetadata.ca=service-ca.crt ";
