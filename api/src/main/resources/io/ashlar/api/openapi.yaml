@@ -91,6 +91,8 @@ paths:
       operationId: muteHealth
       tags: [cluster]
       summary: Mute a condition for a time, whether or not it is present now.
+      description: >-
+        Fails with `locked` for the codes in the health report's `unmutable`.
       x-ashlar-audit: muted {code}
       x-ashlar-role: operator
       x-ashlar-verbs: [health mute]
@@ -1128,6 +1130,86 @@ paths:
       x-ashlar-verbs: []
       responses:
         '200': {description: The steps, content: {application/json: {schema: {$ref: '#/components/schemas/SlowSteps'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/history:
+    get:
+      parameters: [{$ref: '#/components/parameters/HistoryStep'}, {$ref: '#/components/parameters/HistorySteps'}, {$ref: '#/components/parameters/HistorySkip'}]
+      operationId: showHistory
+      tags: [cluster]
+      summary: Past I/O of all volumes.
+      description: >-
+        The cluster keeps a day by the minute, and a year by the hour. A step of which nothing is
+        known has no point. Works without a quorum.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The history, content: {application/json: {schema: {$ref: '#/components/schemas/IoHistory'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/pools/{pool}/history:
+    parameters: [{name: pool, in: path, required: true, description: Name of a pool, schema: {type: string}}]
+    get:
+      parameters: [{$ref: '#/components/parameters/HistoryStep'}, {$ref: '#/components/parameters/HistorySteps'}, {$ref: '#/components/parameters/HistorySkip'}]
+      operationId: showPoolHistory
+      tags: [pools]
+      summary: Past I/O of the volumes that were in a pool.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The history, content: {application/json: {schema: {$ref: '#/components/schemas/IoHistory'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/volumes/{volume}/history:
+    parameters: [{$ref: '#/components/parameters/Volume'}]
+    get:
+      parameters: [{$ref: '#/components/parameters/HistoryStep'}, {$ref: '#/components/parameters/HistorySteps'}, {$ref: '#/components/parameters/HistorySkip'}]
+      operationId: showVolumeHistory
+      tags: [volumes]
+      summary: Past I/O of a volume.
+      x-ashlar-role: viewer
+      x-ashlar-projects: true
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The history, content: {application/json: {schema: {$ref: '#/components/schemas/IoHistory'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/capacity/history:
+    get:
+      parameters: [{$ref: '#/components/parameters/HistoryStep'}, {$ref: '#/components/parameters/HistorySteps'}, {$ref: '#/components/parameters/HistorySkip'}]
+      operationId: showCapacityHistory
+      tags: [cluster]
+      summary: Past raw capacity and usage.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The history, content: {application/json: {schema: {$ref: '#/components/schemas/CapacityHistory'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/local/history:
+    get:
+      parameters:
+        - {name: kind, in: query, required: true, description: What the series measures, schema: {type: string, enum: [CAPACITY, CLUSTER, POOL, VOLUME]}}
+        - {name: id, in: query, description: Id of the pool or volume, schema: {type: integer, format: int64}}
+        - {name: from, in: query, description: 'Start of the first step, in seconds since 1970', schema: {type: integer, format: int64}}
+        - {$ref: '#/components/parameters/HistoryStep'}
+        - {$ref: '#/components/parameters/HistorySteps'}
+      operationId: showLocalHistory
+      tags: [cluster]
+      summary: What this node has recorded of one series. For use by other nodes.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The sums of each step, content: {application/json: {schema: {$ref: '#/components/schemas/LocalHistory'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/volumes/{volume}/protection:
+    parameters: [{$ref: '#/components/parameters/Volume'}]
+    get:
+      operationId: showProtection
+      tags: [volumes]
+      summary: A volume's newest snapshot, backups and mirror point.
+      description: >-
+        A project's token gets no names of policies, repositories or peers.
+      x-ashlar-role: viewer
+      x-ashlar-projects: true
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The protection, content: {application/json: {schema: {$ref: '#/components/schemas/Protection'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/local/statistics:
     get:
@@ -3032,6 +3114,9 @@ components:
       schema: {type: integer, minimum: 1, maximum: 10000}
     After: {name: after, in: query, description: 'Page cursor, from the Link header of the previous response', schema: {type: string}}
     Node: {name: node, in: path, required: true, description: Id of a node, schema: {type: integer, minimum: 1, maximum: 65535}}
+    HistoryStep: {name: step, in: query, description: 'Seconds per point: 60, or whole hours up to a day; 60 if absent', schema: {type: integer, minimum: 60, maximum: 86400}}
+    HistorySteps: {name: steps, in: query, description: Number of steps; 60 if absent, schema: {type: integer, minimum: 1, maximum: 1500}}
+    HistorySkip: {name: skip, in: query, description: Number of newest steps to leave out; 0 if absent, schema: {type: integer, minimum: 0, maximum: 10000}}
     Seconds: {name: seconds, in: query, description: Measurement interval in seconds; 1 if absent, schema: {type: integer, minimum: 1, maximum: 30}}
     Job: {name: job, in: path, required: true, description: Id of a job, schema: {type: integer, format: int64}}
     Volume: {name: volume, in: path, required: true, description: 'Name of a volume or, except for imports, id:IDENTITY', schema: {type: string}}
@@ -3405,6 +3490,7 @@ components:
         conditions: {type: array, items: {$ref: '#/components/schemas/Condition'}, description: The most severe first}
         mutes: {type: array, items: {$ref: '#/components/schemas/Mute'}}
         failuresSurvived: {type: [object, 'null'], additionalProperties: {type: integer}, description: 'For each erasure-coded pool, how many more failure domains may be lost without losing data; negative if some is unavailable'}
+        unmutable: {type: [array, 'null'], items: {type: string}, description: The codes that cannot be muted now}
     Condition:
       type: object
       required: [code, severity, subject, message, effect, remedy]
@@ -3823,6 +3909,89 @@ components:
         groupMillis: {type: number, description: 'At the group, excluding the next two stages'}
         deviceMillis: {type: number, description: I/O on the device of the member that received the request}
         copiesMillis: {type: number, description: From then until all other members had stored it}
+    IoHistory:
+      type: object
+      required: [from, to, stepSeconds, points, warnings]
+      properties:
+        from: {type: string, format: date-time, description: Start of the first step}
+        to: {type: string, format: date-time, description: End of the last step}
+        stepSeconds: {type: integer}
+        points: {type: array, items: {$ref: '#/components/schemas/IoPoint'}, description: Oldest first}
+        warnings: {type: array, items: {type: string}, description: Why points may be missing}
+    IoPoint:
+      type: object
+      description: Means over the known minutes of a step.
+      required: [time, minutes, reads, writes]
+      properties:
+        time: {type: string, format: date-time, description: Start of the step}
+        minutes: {type: integer, description: How many of its minutes are known}
+        reads: {$ref: '#/components/schemas/IoRates'}
+        writes: {$ref: '#/components/schemas/IoRates'}
+    IoRates:
+      type: object
+      required: [perSecond, bytesPerSecond]
+      properties:
+        perSecond: {type: number}
+        bytesPerSecond: {type: number}
+        meanMillis: {type: [number, 'null'], description: Latency at the owner; null if there were no commands}
+    CapacityHistory:
+      type: object
+      required: [from, to, stepSeconds, points, warnings]
+      properties:
+        from: {type: string, format: date-time, description: Start of the first step}
+        to: {type: string, format: date-time, description: End of the last step}
+        stepSeconds: {type: integer}
+        points: {type: array, items: {$ref: '#/components/schemas/CapacityPoint'}, description: Oldest first}
+        warnings: {type: array, items: {type: string}, description: Why points may be missing}
+    CapacityPoint:
+      type: object
+      description: Means over the known minutes of a step.
+      required: [time, minutes, usedBytes, capacityBytes]
+      properties:
+        time: {type: string, format: date-time, description: Start of the step}
+        minutes: {type: integer, description: How many of its minutes are known}
+        usedBytes: {type: integer, format: int64}
+        capacityBytes: {type: integer, format: int64}
+    LocalHistory:
+      type: object
+      required: [steps]
+      properties:
+        steps: {type: array, items: {$ref: '#/components/schemas/HistorySums'}}
+        problem: {type: [string, 'null'], description: Why the node cannot write or read its history}
+    HistorySums:
+      type: object
+      required: [seconds, sums]
+      properties:
+        seconds: {type: integer, format: int64, description: 'Start of the step, since 1970'}
+        sums: {type: array, items: {type: integer, format: int64}, description: 'The number of known minutes, then the sums of their values'}
+    Protection:
+      type: object
+      required: [now, snapshots, schedules, backups]
+      properties:
+        now: {type: string, format: date-time, description: The node's time}
+        snapshots: {type: integer, description: 'How many it has, without the temporary ones of backups and mirrors'}
+        lastSnapshot: {type: [string, 'null'], description: Name of the newest of these}
+        lastSnapshotTime: {type: [string, 'null'], format: date-time}
+        schedules: {type: array, items: {type: string}, description: The schedules that it is in}
+        backups: {type: array, items: {$ref: '#/components/schemas/BackupProtection'}, description: 'One for each policy that has it now, or had it in its newest backup'}
+        mirror: {anyOf: [{$ref: '#/components/schemas/MirrorProtection'}, {type: 'null'}]}
+    BackupProtection:
+      type: object
+      required: [state]
+      properties:
+        policy: {type: [string, 'null']}
+        repository: {type: [string, 'null']}
+        state: {type: string, description: '`ok`, `waiting` for its first backup, `overdue`, `failed`, `damaged` (the newest backup), or `excluded` from further backups'}
+        time: {type: [string, 'null'], format: date-time, description: "Of the policy's newest backup; null if that lacks this volume"}
+    MirrorProtection:
+      type: object
+      required: [name, role, state]
+      properties:
+        name: {type: string}
+        peer: {type: [string, 'null']}
+        role: {type: string, description: As in MirrorStatus}
+        state: {type: string, description: As in MirrorStatus}
+        recoveryPoint: {type: [string, 'null'], format: date-time, description: 'Of the newest point on both clusters; null if that lacks this volume'}
     OwnerCounts:
       type: object
       required: [node, incarnation, nanos, volumes]

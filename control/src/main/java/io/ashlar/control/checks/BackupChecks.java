@@ -152,7 +152,7 @@ public final class BackupChecks {
     /**
      * When a backup that is newer than the last must be complete; the maximum without a schedule.
      */
-    static long deadlineMillis(BackupPolicy policy) {
+    public static long deadlineMillis(BackupPolicy policy) {
         long period = policy.settings().everySeconds() * 1000;
         long newest =
                 policy.status().last().map(BackupRun::millis).orElse(policy.status().sinceMillis());

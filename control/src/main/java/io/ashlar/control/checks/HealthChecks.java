@@ -4,7 +4,9 @@ import io.ashlar.api.Schemas.Condition;
 import io.ashlar.api.Schemas.HealthReport;
 import io.ashlar.api.Schemas.Mute;
 import io.ashlar.metadata.health.HealthMute;
+import io.ashlar.metadata.state.ControlState;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -56,7 +58,16 @@ public final class HealthChecks {
                 status,
                 conditions,
                 mutes.stream().map(HealthChecks::view).toList(),
-                survived.isEmpty() ? null : survived);
+                survived.isEmpty() ? null : survived,
+                unmutable(survey.state()));
+    }
+
+    /** The codes whose mutes have no effect now. */
+    public static List<String> unmutable(ControlState state) {
+        return Arrays.stream(HealthCode.values())
+                .map(HealthCode::name)
+                .filter(code -> !LockChecks.mayBeMuted(state, code))
+                .toList();
     }
 
     private static Set<Condition> check(ClusterSurvey survey) {

@@ -115,6 +115,9 @@ public interface LocalNode {
 
     Growth growth();
 
+    /** What this node has recorded. A failure to read it is part of the answer. */
+    Schemas.LocalHistory history(HistoryQuery query);
+
     /** What this node has yet to copy to learners, if anything. */
     Optional<Schemas.Copying> copying();
 

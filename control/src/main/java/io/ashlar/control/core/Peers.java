@@ -18,6 +18,12 @@ public interface Peers {
     /** Like {@link #ask}, for a volume's fence certificates. */
     Map<NodeId, Schemas.FenceProof> fenceProofs(Collection<NodeRecord> nodes, VolumeId volume);
 
+    /** Like {@link #ask}, for what each node has recorded. It waits a few seconds. */
+    default Map<NodeId, Schemas.LocalHistory> history(
+            Collection<NodeRecord> nodes, HistoryQuery query) {
+        return Map.of();
+    }
+
     /** Has a node try a backup repository. Throws a {@link ControlException} without a reply. */
     Schemas.RepositoryCheck checkRepository(NodeRecord node, String repository);
 }

@@ -78,6 +78,12 @@ public final class HealthOperations {
         }
         long now = control.env().millis();
         var mute = new HealthMute(known(code), subject(request.subject()), now + seconds * 1000);
+        if (HealthChecks.unmutable(control.current()).contains(mute.code())) {
+            throw ControlException.conflict(
+                    "locked",
+                    mute.code() + " cannot be muted, so that a stolen token cannot hide it",
+                    "end the condition instead; 'ashlar health' shows the remedy");
+        }
         control.submit(new HealthCommand.MuteHealth(mute, now));
         return HealthChecks.view(mute);
     }

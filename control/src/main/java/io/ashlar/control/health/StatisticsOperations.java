@@ -27,8 +27,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * I/O statistics, as counted by volume owners. No history is stored: all nodes are sampled twice,
- * and the response is the difference.
+ * I/O statistics, as counted by volume owners. All nodes are sampled twice, and the response is the
+ * difference.
  */
 public final class StatisticsOperations {
     public static final int SECONDS_MAX = 30;
@@ -155,7 +155,8 @@ public final class StatisticsOperations {
                 StageSums.between(then, now));
     }
 
-    private SortedMap<NodeId, Schemas.OwnerCounts> ask() {
+    /** The counters of the nodes that answer. */
+    public SortedMap<NodeId, Schemas.OwnerCounts> ask() {
         ControlState state = control.newestKnown();
         NodeId self = local.self().node();
         List<NodeRecord> others =

@@ -14,7 +14,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Mirrors as the API shows them. */
-final class MirrorViews {
+public final class MirrorViews {
     private MirrorViews() {}
 
     static List<Schemas.MirrorStatus> all(ControlState state, long now) {
@@ -64,7 +64,8 @@ final class MirrorViews {
                 .toList();
     }
 
-    private static String summary(Mirror mirror, long nowMillis) {
+    /** The field {@code state} of a status. */
+    public static String summary(Mirror mirror, long nowMillis) {
         if (mirror.problems().isSplit()) {
             return "split-brain";
         } else if (isMismatched(mirror)) {

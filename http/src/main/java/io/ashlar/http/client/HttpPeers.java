@@ -10,6 +10,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.Reason;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.HistoryQuery;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.metadata.access.AdminRequest;
@@ -29,6 +30,9 @@ import javax.net.ssl.SSLContext;
 /** Queries the other nodes through their admin APIs. */
 public final class HttpPeers implements NodeClient, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /** A year of history may have to be read from an HDD. */
+    private static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(4);
 
     private final String scheme;
     private final ApiClient client;
@@ -51,10 +55,29 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
 
     @Override
     public <T> Map<NodeId, T> get(Collection<NodeRecord> nodes, String path, Class<T> type) {
+        return get(nodes, path, type, TIMEOUT);
+    }
+
+    @Override
+    public Map<NodeId, Schemas.LocalHistory> history(
+            Collection<NodeRecord> nodes, HistoryQuery query) {
+        String path =
+                "/v1/local/history?kind=%s&id=%s&from=%s&step=%s&steps=%s"
+                        .formatted(
+                                query.kind(),
+                                query.id(),
+                                query.fromSeconds(),
+                                query.stepSeconds(),
+                                query.steps());
+        return get(nodes, path, Schemas.LocalHistory.class, HISTORY_TIMEOUT);
+    }
+
+    private <T> Map<NodeId, T> get(
+            Collection<NodeRecord> nodes, String path, Class<T> type, Duration timeout) {
         Map<NodeId, T> answers = new ConcurrentSkipListMap<>();
         var threads = new ArrayList<Thread>();
         for (NodeRecord node : nodes) {
-            threads.add(Thread.ofVirtual().start(() -> get(node, path, type, answers)));
+            threads.add(Thread.ofVirtual().start(() -> get(node, path, type, timeout, answers)));
         }
         try {
             for (Thread thread : threads) {
@@ -66,10 +89,11 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
         return new TreeMap<>(answers);
     }
 
-    private <T> void get(NodeRecord node, String path, Class<T> type, Map<NodeId, T> answers) {
+    private <T> void get(
+            NodeRecord node, String path, Class<T> type, Duration timeout, Map<NodeId, T> answers) {
         try {
             answers.put(
-                    node.id(), ClientJson.MAPPER.readValue(download(node, path, TIMEOUT), type));
+                    node.id(), ClientJson.MAPPER.readValue(download(node, path, timeout), type));
         } catch (RuntimeException e) {
             // No response, or an unparsable one: the node counts as down.
         }

@@ -67,6 +67,7 @@ public final class AdminApi {
         MirrorRoutes.add(routes, operations, audit);
         AccessRoutes.add(routes, operations, nodes, audit);
         HealthRoutes.add(routes, operations);
+        HistoryRoutes.add(routes, operations);
         new AuditRoutes(operations.control).addRoutes(routes);
         new SupportBundles(operations.control, operations.local, nodes, diagnostics, this::handle)
                 .addRoutes(routes);

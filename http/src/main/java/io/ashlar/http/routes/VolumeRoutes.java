@@ -65,6 +65,7 @@ final class VolumeRoutes {
                 "POST",
                 one + "/move",
                 (r, p) -> ops.owners.move(p.get("volume"), r.body(Schemas.MoveVolume.class)));
+        routes.get(one + "/protection", (r, p) -> ops.protection.of(p.get("volume")));
         routes.get(one + "/fence-proof", (r, p) -> ops.owners.proof(p.get("volume")));
         routes.get(
                 "/v1/local/volumes/{id}/fence-proof", (r, p) -> ops.owners.localProof(p.get("id")));

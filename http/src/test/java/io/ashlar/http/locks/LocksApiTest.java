@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.http.routes.ProjectFixture;
+import io.ashlar.metadata.health.HealthCommand;
+import io.ashlar.metadata.health.HealthMute;
 import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
@@ -95,9 +97,19 @@ class LocksApiTest extends ProjectFixture {
         ok(admin, "PUT", "/v1/health/mutes/SCHEDULE_LATE", "{'seconds':3600}");
         assertThat(ok(admin, "GET", "/v1/status", "").path("warnings").toString())
                 .doesNotContain("are late");
+        assertThat(ok(admin, "GET", "/v1/health", "").path("unmutable").toString())
+                .contains("CHANGE_DELAYED", "LOCK_RELEASE_REQUESTED")
+                .doesNotContain("SCHEDULE_LATE");
         ok(admin, "PATCH", "/v1/locks", "{'delaySeconds':60}");
         assertThat(ok(admin, "GET", "/v1/status", "").path("warnings").toString())
                 .contains("are late");
+        assertThat(ok(admin, "GET", "/v1/health", "").path("unmutable").toString())
+                .contains("SCHEDULE_LATE");
+        assertRefused(
+                call(admin, "PUT", "/v1/health/mutes/schedule-late", "{'seconds':60}"),
+                409,
+                "SCHEDULE_LATE cannot be muted");
+        ok(admin, "DELETE", "/v1/health/mutes/SCHEDULE_LATE", "");
     }
 
     @Test
@@ -179,7 +191,13 @@ class LocksApiTest extends ProjectFixture {
         assertThat(ok(admin, "GET", "/v1/locks", "").path("changes")).hasSize(1);
         assertThat(ok(admin, "GET", "/v1/audit", "").toString())
                 .contains("delayed by the cluster lock");
-        call(admin, "PUT", "/v1/health/mutes/CHANGE_DELAYED", "{'seconds':3600}");
+        assertRefused(
+                call(admin, "PUT", "/v1/health/mutes/CHANGE_DELAYED", "{'seconds':3600}"),
+                409,
+                "CHANGE_DELAYED cannot be muted");
+        fixture.metadata.apply(
+                new HealthCommand.MuteHealth(
+                        new HealthMute("CHANGE_DELAYED", "", Long.MAX_VALUE), 0));
         assertThat(ok(admin, "GET", "/v1/status", "").path("warnings").toString())
                 .contains("schedule hourly (keep from 48 to 1) takes effect");
 

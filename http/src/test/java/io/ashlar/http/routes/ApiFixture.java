@@ -27,6 +27,7 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Environment;
 import io.ashlar.control.core.Growth;
+import io.ashlar.control.core.HistoryQuery;
 import io.ashlar.control.core.ImportWriter;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.control.core.LocalKeys;
@@ -88,6 +89,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -104,6 +106,10 @@ public class ApiFixture {
 
     /** The devices of node 1 that were replaced, with whether each may have been a last copy. */
     public final Map<DeviceId, Boolean> replaced = new HashMap<>();
+
+    /** What node 1 has recorded. */
+    public Function<HistoryQuery, Schemas.LocalHistory> history =
+            _ -> new Schemas.LocalHistory(List.of(), null);
 
     Links links = Links.INTACT;
     Supplier<List<Schemas.Condition>> localConditions = List::of;
@@ -442,6 +448,11 @@ public class ApiFixture {
         @Override
         public Growth growth() {
             return Growth.UNKNOWN;
+        }
+
+        @Override
+        public Schemas.LocalHistory history(HistoryQuery query) {
+            return history.apply(query);
         }
 
         @Override

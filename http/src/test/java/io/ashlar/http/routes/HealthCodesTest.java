@@ -91,7 +91,14 @@ class HealthCodesTest extends ApiFixture {
     @EnumSource(HealthCode.class)
     void isRaisedAndCleared(HealthCode code) {
         ucxRefusal = Optional.empty();
-        assertThat(report()).isEqualTo(new HealthReport("OK", List.of(), List.of(), null));
+        assertThat(report())
+                .isEqualTo(
+                        new HealthReport(
+                                "OK",
+                                List.of(),
+                                List.of(),
+                                null,
+                                List.of("CHANGE_DELAYED", "LOCK_RELEASE_REQUESTED")));
 
         Problem problem = provoke(code);
         HealthReport report = report();
@@ -653,7 +660,8 @@ class HealthCodesTest extends ApiFixture {
                                     new TreeSet<>(List.of(now - 7_200_000, now - 1, now)));
                 });
         change("PATCH", "/v1/locks", "{'delaySeconds': 3600}");
-        change("PUT", "/v1/health/mutes/VOLUME_BACKUP_DISPLACED", "{'seconds': 3600}"); // ignored
+        var ignored = new HealthMute("VOLUME_BACKUP_DISPLACED", "", Long.MAX_VALUE);
+        metadata.apply(new HealthCommand.MuteHealth(ignored, 0));
         return new Problem(
                 "policy/hourly",
                 () -> change("PUT", "/v1/backup-policies/hourly", "{'keepLast': 4}"));

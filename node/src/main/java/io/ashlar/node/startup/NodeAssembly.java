@@ -28,6 +28,7 @@ import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Environment;
 import io.ashlar.control.core.Growth;
+import io.ashlar.control.core.HistoryQuery;
 import io.ashlar.control.core.ImportWriter;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.control.core.LocalKeys;
@@ -65,6 +66,7 @@ import io.ashlar.node.devices.DeviceBalancer;
 import io.ashlar.node.devices.DeviceSet;
 import io.ashlar.node.devices.UsageRecorder;
 import io.ashlar.node.exit.OperatorException;
+import io.ashlar.node.history.HistoryStore;
 import io.ashlar.node.identity.BootId;
 import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.node.logging.PlacementLog;
@@ -427,6 +429,8 @@ public final class NodeAssembly implements AutoCloseable {
                         clock,
                         controlShard);
         opened("rebuild meter", rebuilds.start()::run);
+        HistoryStore history =
+                opened("history store", new HistoryStore(configuration.metadataDirectory()));
         startApi(
                 repositories,
                 new Local(
@@ -446,6 +450,7 @@ public final class NodeAssembly implements AutoCloseable {
                         keys,
                         configuration.limits().deviceNearlyFullPercent(),
                         usage,
+                        history,
                         rebuilds,
                         metrics,
                         new ImportHost(
@@ -630,7 +635,7 @@ public final class NodeAssembly implements AutoCloseable {
 
     private void startApi(
             Repositories repositories,
-            LocalNode local,
+            Local local,
             MetadataClient metadata,
             Optional<ApiSecurity> security,
             int connectionsMax) {
@@ -658,6 +663,7 @@ public final class NodeAssembly implements AutoCloseable {
             throw OperatorException.start(String.valueOf(e.getMessage()), e);
         }
         run(operations.eventRecorder.task());
+        run(operations.sampler.task(local.historyStore()::add));
         run(operations.notifier.task());
         opened("mirror peers", operations.mirrorServices.peers());
         run(new MirrorWorkers(operations.mirrorServices, local, tasks).task());
@@ -705,6 +711,7 @@ public final class NodeAssembly implements AutoCloseable {
             KeyRing keyRing,
             int nearlyFullPercent,
             UsageRecorder usage,
+            HistoryStore historyStore,
             RebuildMeter rebuilds,
             Metrics registry,
             ImportWriter importWriter,
@@ -844,6 +851,11 @@ public final class NodeAssembly implements AutoCloseable {
         @Override
         public Growth growth() {
             return usage.growth();
+        }
+
+        @Override
+        public Schemas.LocalHistory history(HistoryQuery query) {
+            return historyStore.read(query);
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.control.core.Growth;
+import io.ashlar.control.core.HistoryQuery;
 import io.ashlar.control.core.ImportWriter;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.control.core.LocalKeys;
@@ -190,6 +191,11 @@ record SimLocalNode(
     @Override
     public Growth growth() {
         return new Growth(0, 0, 0);
+    }
+
+    @Override
+    public Schemas.LocalHistory history(HistoryQuery query) {
+        throw notSimulated();
     }
 
     @Override

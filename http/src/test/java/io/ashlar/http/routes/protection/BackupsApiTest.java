@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BackupsApiTest extends ApiFixture {
-    private static final String KEY = "ashlar-backup-key-1:" + "ab".repeat(32);
+    static final String KEY = "ashlar-backup-key-1:" + "ab".repeat(32);
     private static final String POLICY = "/v1/backup-policies/nightly";
 
     @TempDir private Path directory;
