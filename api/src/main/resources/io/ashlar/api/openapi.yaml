@@ -1213,6 +1213,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
   /v1/local/statistics:
     get:
+      parameters: [{name: brief, in: query, description: 'Count all commands in bucket 0, and leave out stages and unused volumes', schema: {type: boolean}}]
       operationId: showLocalStatistics
       tags: [volumes]
       summary: This process's I/O counters as an owner. For use by other nodes.
@@ -3880,6 +3881,7 @@ components:
         reads: {$ref: '#/components/schemas/IoActivity'}
         writes: {$ref: '#/components/schemas/IoActivity'}
         others: {$ref: '#/components/schemas/IoActivity'}
+        unmeasured: {type: [boolean, 'null'], description: 'True if its owner did not answer or has restarted, so that the rates are too low; or absent'}
     IoActivity:
       type: object
       description: >-

@@ -18,6 +18,7 @@ import { mirrorPage } from "./pages/mirror.js";
 import { mirrorsPage } from "./pages/mirrors.js";
 import { nodesPage } from "./pages/nodes.js";
 import { overviewPage } from "./pages/overview.js";
+import { poolPage } from "./pages/pool.js";
 import { poolsPage } from "./pages/pools.js";
 import { repositoryPage } from "./pages/repository.js";
 import { schedulesPage } from "./pages/schedules.js";
@@ -29,21 +30,41 @@ import { volumesPage } from "./pages/volumes.js";
 
 /** @type {Section[]} */
 const SECTIONS = [
-  { id: "overview", title: "Overview", page: overviewPage },
-  { id: "volumes", title: "Volumes", page: volumesPage, detail: volumePage, isForProjects: true },
-  { id: "hosts", title: "Hosts", page: hostsPage, detail: hostPage, isForProjects: true },
-  { id: "schedules", title: "Schedules", page: schedulesPage, isForProjects: true },
-  { id: "backups", title: "Backups", page: backupsPage, detail: repositoryPage },
-  { id: "mirrors", title: "Mirrors", page: mirrorsPage, detail: mirrorPage },
-  { id: "trash", title: "Trash", page: trashPage, isForProjects: true },
-  { id: "nodes", title: "Nodes", page: nodesPage },
-  { id: "pools", title: "Pools", page: poolsPage },
-  { id: "slowest", title: "Slow commands", page: slowestPage },
-  { id: "jobs", title: "Jobs", page: jobsPage, isForProjects: true },
-  { id: "access", title: "Access", page: accessPage, isForProjects: true },
-  { id: "settings", title: "Settings", page: settingsPage },
-  { id: "audit", title: "Audit log", page: auditPage, isForProjects: true },
+  ...group("Overview", { id: "overview", title: "Overview", page: overviewPage }),
+  ...group(
+    "Storage",
+    { id: "volumes", title: "Volumes", page: volumesPage, detail: volumePage, isForProjects: true },
+    { id: "pools", title: "Pools", page: poolsPage, detail: poolPage },
+    { id: "trash", title: "Trash", page: trashPage, isForProjects: true },
+  ),
+  ...group("Hosts", { id: "hosts", title: "Hosts", page: hostsPage, detail: hostPage, isForProjects: true }),
+  ...group(
+    "Protection",
+    { id: "schedules", title: "Schedules", page: schedulesPage, isForProjects: true },
+    { id: "backups", title: "Backups", page: backupsPage, detail: repositoryPage },
+    { id: "mirrors", title: "Mirrors", page: mirrorsPage, detail: mirrorPage },
+  ),
+  ...group(
+    "Cluster",
+    { id: "nodes", title: "Nodes", page: nodesPage },
+    { id: "jobs", title: "Jobs", page: jobsPage, isForProjects: true },
+    { id: "slowest", title: "Slow commands", page: slowestPage },
+  ),
+  ...group(
+    "Administration",
+    { id: "access", title: "Access", page: accessPage, isForProjects: true },
+    { id: "settings", title: "Settings", page: settingsPage },
+    { id: "audit", title: "Audit log", page: auditPage, isForProjects: true },
+  ),
 ];
+
+/**
+ * @param {string} title
+ * @param {...Omit<Section, "group">} sections
+ */
+function group(title, ...sections) {
+  return sections.map((section) => ({ ...section, group: title }));
+}
 
 /** @type {Route | undefined} */
 let route;

@@ -228,7 +228,7 @@ public final class Operations {
         statistics = new StatisticsOperations(control, local, peers);
         slowest = new SlowestOperations(control, local, peers);
         history = new HistoryOperations(control, local, peers);
-        sampler = new Sampler(control, local, statistics::ask, cluster::answers);
+        sampler = new Sampler(control, local, statistics::askBriefly, cluster::answers);
         protection = new ProtectionOperations(control);
         eventRecorder = new EventRecorder(control, cluster);
         channels = new ChannelOperations(control, local, keys);

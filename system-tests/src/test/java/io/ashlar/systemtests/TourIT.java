@@ -133,7 +133,7 @@ final class TourIT {
                     JsonMapper.shared().readTree(north.loginFile()).path("token").asString());
             browser.click("Log in");
             browser.awaitText(".tiles", "Nodes up 3 of 3");
-            browser.click("Volumes");
+            browser.go("Storage", "Volumes");
             browser.awaitText("tbody", "db");
             assertThat(browser.takeErrors()).isEmpty();
         }

@@ -21,7 +21,7 @@ export function targetText({ kind, name }) {
  * @param {string} volume
  * @param {Target} target
  */
-function mappingUrl(volume, { kind, name }) {
+export function mappingUrl(volume, { kind, name }) {
   switch (kind) {
     case "host":
       return path`/v1/hosts/${name}/volumes/${volume}`;
@@ -32,27 +32,35 @@ function mappingUrl(volume, { kind, name }) {
   }
 }
 
-/** @param {string} volume */
-export async function mapVolume(volume) {
+/** @returns {Promise<Target[]>} all that this token may map to */
+export async function mappingTargets() {
   /** @type {[Promise<Host[]>, Promise<HostGroup[]>]} */
   const lists = [request("GET", "/v1/hosts"), request("GET", "/v1/host-groups")];
   const [hosts, groups] = await Promise.all(lists);
-  openMapForm(volume, [
+  return [
     ...hosts.map(({ name }) => /** @type {Target} */ ({ kind: "host", name })),
     ...groups.map(({ name }) => /** @type {Target} */ ({ kind: "group", name })),
     ...(login.session?.identity.project ? [] : [ANY_HOST]),
-  ]);
+  ];
 }
 
 /**
- * @param {string} volume
+ * Its value, named target, is an index.
+ *
+ * @param {string} label
  * @param {Target[]} targets
  */
-function openMapForm(volume, targets) {
+export function targetField(label, targets) {
   const choices = targets.map((target, index) => ({ value: String(index), text: targetText(target) }));
+  return selectField(label, "target", [{ value: "", text: "Choose…" }, ...choices]);
+}
+
+/** @param {string} volume */
+export async function mapVolume(volume) {
+  const targets = await mappingTargets();
   openForm({
     title: `Map ${volume}`,
-    content: html`${selectField("Map to", "target", [{ value: "", text: "Choose…" }, ...choices])}
+    content: html`${targetField("Map to", targets)}
       <p class="hint">
         "Any host" lets everyone who reaches a node use the volume.
         ${targets.length === 1 ? html`To restrict it, first <a href="#/hosts">add a host</a>.` : nothing}

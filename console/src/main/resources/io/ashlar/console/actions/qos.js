@@ -1,6 +1,7 @@
 // The forms for QoS limits, priorities and latency targets.
 
 /** @import { Pool, Priority, Qos, Volume } from "contract" */
+/** @import { Values } from "../components/form.js" */
 import { rateField, textField } from "../components/fields.js";
 import { openForm } from "../components/form.js";
 import { ApiError, path } from "../core/api.js";
@@ -16,28 +17,34 @@ export function setQos(kind, { name, qos }) {
   const url = path`/v1/${kind}/${name}/qos`;
   openForm({
     title: `QoS limits of ${name}`,
-    content: [
-      kind === "pools" ? html`<p>All volumes of the pool share these limits.</p>` : nothing,
-      textField("IOPS limit", "iops", {
-        value: qos?.iops || "",
-        isOptional: true,
-        hint: "At least 10; empty for none.",
-      }),
-      rateField(qos?.bytesPerSecond),
-      textField("Burst", "burst", {
-        value: qos?.burstSeconds ? duration(qos.burstSeconds) : "",
-        isOptional: true,
-        hint: "Optional. Unused quota accumulates for this long, such as 10 s.",
-      }),
-    ],
+    content: [kind === "pools" ? html`<p>All volumes of the pool share these limits.</p>` : nothing, qosFields(qos)],
     submit: "Save",
-    change: ({ iops, rate, burst }) => {
-      /** @type {Qos} */
-      const body = { iops: parseCount(iops), bytesPerSecond: parseBytes(rate), burstSeconds: parseSeconds(burst) };
-      return iops || rate ? { method: "PUT", url, body } : { method: "DELETE", url };
-    },
+    change: (values) => qosChange(url, values),
     confirmation: () => `Saved the QoS limits of ${name}.`,
   });
+}
+
+/** @param {Qos | null | undefined} qos */
+export function qosFields(qos) {
+  return [
+    textField("IOPS limit", "iops", { value: qos?.iops || "", isOptional: true, hint: "At least 10; empty for none." }),
+    rateField(qos?.bytesPerSecond),
+    textField("Burst", "burst", {
+      value: qos?.burstSeconds ? duration(qos.burstSeconds) : "",
+      isOptional: true,
+      hint: "Optional. Unused quota accumulates for this long, such as 10 s.",
+    }),
+  ];
+}
+
+/**
+ * @param {string} url
+ * @param {Values} values of the QoS fields
+ */
+export function qosChange(url, { iops, rate, burst }) {
+  /** @type {Qos} */
+  const body = { iops: parseCount(iops), bytesPerSecond: parseBytes(rate), burstSeconds: parseSeconds(burst) };
+  return iops || rate ? { method: "PUT", url, body } : { method: "DELETE", url };
 }
 
 /** @param {Volume} volume */

@@ -10,14 +10,23 @@ import { html } from "../core/libraries.js";
 import { parseSeconds } from "../core/parse.js";
 import { volumeLink } from "../core/router.js";
 
+/** @param {string} hint */
+export function snapshotNameField(hint) {
+  return textField("Snapshot name", "name", { value: time(Date.now()).replace(" ", "-").replaceAll(":", ""), hint });
+}
+
+export function lockField() {
+  return textField("Lock for", "span", {
+    value: "14 d",
+    hint: "Until then no token can delete the snapshot or its volume. A lock can only be extended.",
+  });
+}
+
 /** @param {string} volume */
 export function createSnapshot(volume) {
   openForm({
     title: `Snapshot ${volume}`,
-    content: textField("Snapshot name", "name", {
-      value: time(Date.now()).replace(" ", "-").replaceAll(":", ""),
-      hint: "The snapshot is instant, and hosts can keep writing.",
-    }),
+    content: snapshotNameField("The snapshot is instant, and hosts can keep writing."),
     submit: "Create snapshot",
     change: ({ name }) => ({
       method: "POST",
@@ -55,10 +64,7 @@ export function cloneSnapshot(volume, snapshots) {
 export function lockSnapshot({ volume, name }) {
   openForm({
     title: `Lock ${volume}@${name}`,
-    content: textField("Lock for", "span", {
-      value: "14 d",
-      hint: "Until then no token can delete the snapshot or its volume. A lock can only be extended.",
-    }),
+    content: lockField(),
     submit: "Lock",
     change: ({ span }) => ({
       method: "PUT",

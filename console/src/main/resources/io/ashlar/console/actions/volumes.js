@@ -9,6 +9,8 @@ import { count, duration, exactBytes, time } from "../core/format.js";
 import { html } from "../core/libraries.js";
 import { volumeLink } from "../core/router.js";
 
+export const DELETION_EFFECT = "The next read or write there will fail. Detach the volume first.";
+
 /** @param {Pool[]} pools */
 export function createVolume(pools) {
   const choices = pools.map(({ name, replicas }) => ({ value: name, text: `${name} (${count(replicas, "replica")})` }));
@@ -49,18 +51,21 @@ export function resizeVolume({ name, bytes }) {
   });
 }
 
-/** @param {Volume} volume */
-export async function deleteVolume({ name }) {
+export async function fateOfDeleted() {
   /** @type {Settings} */
   const { trashSeconds } = await request("GET", "/v1/settings");
-  const fate = trashSeconds
-    ? `The volume can be restored from the trash for ${duration(trashSeconds)}.`
-    : "The trash is disabled, so the volume's data is lost at once.";
-  const hosts = await connectedHostsNotice([name], "The next read or write there will fail. Detach the volume first.");
+  return trashSeconds
+    ? html`<p>A deleted volume can be restored from the trash for ${duration(trashSeconds)}.</p>`
+    : html`<p>The trash is disabled, so the data is lost at once.</p>`;
+}
+
+/** @param {Volume} volume */
+export async function deleteVolume({ name }) {
+  const [hosts, fate] = await Promise.all([connectedHostsNotice([name], DELETION_EFFECT), fateOfDeleted()]);
   openConfirmation({
     verb: "Delete",
     subject: `volume ${name}`,
-    effect: html`${hosts}<p>${fate}</p>`,
+    effect: [hosts, fate],
     typedName: name,
     change: { method: "DELETE", url: path`/v1/volumes/${name}` },
     done: "Deleted",

@@ -7,7 +7,7 @@ import { html, nothing } from "../core/libraries.js";
 import { Table } from "./table.js";
 import { action, badge, stateBadge } from "./widgets.js";
 
-/** @type {Table<Condition>} */
+/** @type {Table<Condition & { mayBeMuted: boolean }>} */
 const conditionsTable = new Table({
   noun: "conditions",
   pageRows: 10,
@@ -25,7 +25,7 @@ const conditionsTable = new Table({
     {
       title: "Actions",
       kind: "buttons",
-      cell: (row) => (row.mutedUntil ? nothing : action("Mute", () => muteCondition(row), { subject: row.code })),
+      cell: muteButton,
     },
   ],
 });
@@ -43,8 +43,17 @@ const mutesTable = new Table({
   ],
 });
 
+/** @param {Condition & { mayBeMuted: boolean }} condition */
+function muteButton(condition) {
+  if (!condition.mayBeMuted) {
+    return html`<small>Cannot be muted</small>`;
+  }
+  return condition.mutedUntil ? nothing : action("Mute", () => muteCondition(condition), { subject: condition.code });
+}
+
 /** @param {HealthReport} report */
 export function conditions(report) {
-  return html`${conditionsTable.render(report.conditions)}
+  const rows = report.conditions.map((each) => ({ ...each, mayBeMuted: !report.unmutable?.includes(each.code) }));
+  return html`${conditionsTable.render(rows)}
   ${report.mutes.length > 0 ? html`<h3>Mutes</h3>${mutesTable.render(report.mutes)}` : nothing}`;
 }

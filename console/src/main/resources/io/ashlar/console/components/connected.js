@@ -12,10 +12,7 @@ import { chips } from "./widgets.js";
  */
 export async function connectedHostsNotice(volumes, effect) {
   /** @type {[Promise<HostPaths>, Promise<Volume[]>]} */
-  const requests = [
-    request("GET", "/v1/paths"),
-    Promise.all(volumes.map((name) => request("GET", path`/v1/volumes/${name}`))),
-  ];
+  const requests = [request("GET", "/v1/paths"), currentVolumes(volumes)];
   const [{ paths, silent }, current] = await Promise.all(requests);
   const isForAnyHost = current.some(({ anyHostLun }) => anyHostLun != null);
   const mapped = new Set(current.flatMap(({ mappings }) => mappings.map(({ host }) => host)));
@@ -29,4 +26,18 @@ export async function connectedHostsNotice(volumes, effect) {
   return silent.length > 0 && (isForAnyHost || mapped.size > 0)
     ? html`<p class="notice warning">Hosts may be connected to nodes that do not respond: ${silent.join(", ")}. ${effect}</p>`
     : html`<p class="hint">No host with access is connected.</p>`;
+}
+
+/**
+ * @param {string[]} names
+ * @returns {Promise<Volume[]>}
+ */
+async function currentVolumes(names) {
+  if (names.length === 1) {
+    return [await request("GET", path`/v1/volumes/${names[0]}`)];
+  }
+  /** @type {Volume[]} */
+  const all = await request("GET", "/v1/volumes");
+  const wanted = new Set(names);
+  return all.filter(({ name }) => wanted.has(name));
 }

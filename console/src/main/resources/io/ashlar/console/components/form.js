@@ -62,14 +62,37 @@ export function unusedName(name, existing) {
   return name;
 }
 
+/**
+ * @param {SubmitEvent} event
+ * @returns {Values}
+ */
+export function formValues(event) {
+  const data = new FormData(/** @type {HTMLFormElement} */ (event.target));
+  return Object.fromEntries([...new Set(data.keys())].map((name) => [name, data.getAll(name).join(" ").trim()]));
+}
+
+/** One for each change of a form, so that a retry after a lost answer is not executed twice. */
+export class IdempotencyKeys {
+  /** @type {Map<string, string>} */
+  #keys = new Map();
+
+  /** @param {Change} change */
+  of(change) {
+    const text = JSON.stringify(change);
+    // crypto.randomUUID is missing on pages that were loaded by HTTP.
+    const key = this.#keys.get(text) ?? crypto.getRandomValues(new Uint32Array(4)).join("-");
+    this.#keys.set(text, key);
+    return key;
+  }
+}
+
 class Form {
   #definition;
   #dialog = newDialog();
   #isPending = false;
   /** @type {ApiError | undefined} */
   #error;
-  /** @type {Map<string, string>} by change, so that a retry after a lost answer is not executed twice */
-  #idempotencyKeys = new Map();
+  #keys = new IdempotencyKeys();
 
   /** @param {FormDefinition} definition */
   constructor(definition) {
@@ -104,10 +127,7 @@ class Form {
     if (this.#isPending) {
       return;
     }
-    const data = new FormData(/** @type {HTMLFormElement} */ (event.target));
-    const values = Object.fromEntries(
-      [...new Set(data.keys())].map((name) => [name, data.getAll(name).join(" ").trim()]),
-    );
+    const values = formValues(event);
     this.#isPending = true;
     this.#error = undefined;
     this.#render();
@@ -120,7 +140,7 @@ class Form {
       /** @type {{ secret?: string } | null} */
       const answer = await request(change.method, change.url, {
         body: change.body,
-        idempotencyKey: this.#keyOf(change),
+        idempotencyKey: this.#keys.of(change),
       });
       this.#onDone(values, answer?.secret);
     } catch (error) {
@@ -131,15 +151,6 @@ class Form {
     }
     this.#isPending = false;
     this.#render();
-  }
-
-  /** @param {Change} change */
-  #keyOf(change) {
-    const text = JSON.stringify(change);
-    // crypto.randomUUID is missing on pages that were loaded by HTTP.
-    const key = this.#idempotencyKeys.get(text) ?? crypto.getRandomValues(new Uint32Array(4)).join("-");
-    this.#idempotencyKeys.set(text, key);
-    return key;
   }
 
   /**

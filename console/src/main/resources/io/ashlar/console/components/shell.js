@@ -28,17 +28,43 @@ export function shell(sections, route) {
         <span class="identity">${token ? `${token} (${role})` : "Open cluster"}${node ? ` on node ${node}` : ""}</span>
         <button type="button" class="theme" aria-label="Use the ${otherTheme()} theme" title="Use the ${otherTheme()} theme" @click=${toggleTheme}></button>
         ${token ? html`<button type="button" @click=${() => logOut()}>Log out</button>` : nothing}
-        <nav aria-label="Sections">
-          ${sections.map(
-            (section) =>
-              html`<a href="#/${section.id}" aria-current=${section === route.section ? "page" : nothing}>${section.title}</a>`,
-          )}
-        </nav>
+        ${tabs(sections, route.section)}
       </div>
     </header>
     ${banner(session)}
-    <main class=${session.isReachable ? nothing : "stale"}>${keyed(route, route.render())}</main>
+    <main class=${session.isReachable ? nothing : "stale"}>${pages(sections, route.section)}${keyed(route, route.render())}</main>
     ${toast()}`;
+}
+
+/**
+ * A tab leads to the first page of its group.
+ *
+ * @param {Section[]} sections
+ * @param {Section} shown
+ */
+function tabs(sections, shown) {
+  const firsts = sections.filter(({ group }, index) => group !== sections[index - 1]?.group);
+  return html`<nav aria-label="Sections">
+    ${firsts.map(
+      ({ id, group }) => html`<a href="#/${id}" aria-current=${group === shown.group ? "true" : nothing}>${group}</a>`,
+    )}
+  </nav>`;
+}
+
+/**
+ * @param {Section[]} sections
+ * @param {Section} shown
+ */
+function pages(sections, shown) {
+  const members = sections.filter(({ group }) => group === shown.group);
+  return members.length > 1
+    ? html`<nav class="pages" aria-label="Pages of ${shown.group}">
+        ${members.map(
+          (section) =>
+            html`<a href="#/${section.id}" aria-current=${section === shown ? "page" : nothing}>${section.title}</a>`,
+        )}
+      </nav>`
+    : nothing;
 }
 
 /** @param {Session} session */

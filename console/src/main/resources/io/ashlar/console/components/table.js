@@ -1,10 +1,13 @@
-// A table with search, sorting and paging. Only the rows of one page are in the DOM.
+// A table with search, sorting, paging and selection. Only the rows of one page are in the DOM.
 
 /** @import { Resource } from "../core/polling.js" */
 import { number } from "../core/format.js";
 import { html, nothing, repeat } from "../core/libraries.js";
 import { update } from "../core/rendering.js";
 import { loaded, placeholder } from "./widgets.js";
+
+/** Each row of a bulk action takes an entry of the audit log, and an idempotency key. */
+const SELECTED_MAX = 500;
 
 const COLLATOR = new Intl.Collator("en", { numeric: true });
 
@@ -26,6 +29,7 @@ const COLLATOR = new Intl.Collator("en", { numeric: true });
  * @property {(row: Row) => string} [searchText]
  * @property {number} [pageRows]
  * @property {string} [empty] shown instead of a table without rows
+ * @property {{ name: (row: Row) => string, actions: (selected: Row[]) => unknown }} [bulk] lets the user select rows
  */
 
 /** @template Row */
@@ -36,6 +40,8 @@ export class Table {
   /** @type {Column<Row> | undefined} */
   #sortColumn;
   #isDescending = false;
+  /** @type {Set<string | number>} keys */
+  #selected = new Set();
 
   /** @param {TableDefinition<Row>} definition */
   constructor(definition) {
@@ -45,22 +51,91 @@ export class Table {
   /** @param {Row[]} all in the order that they have until the user sorts them */
   render(all) {
     const { noun, pageRows, empty } = this.#definition;
+    const rows = this.#sorted(this.#matching(all));
+    const selected = this.#selectedAmong(rows);
     if (all.length === 0) {
       return placeholder(empty);
     }
-    const rows = this.#sorted(this.#matching(all));
     const pageCount = Math.max(1, Math.ceil(rows.length / pageRows));
     this.#page = Math.min(this.#page, pageCount - 1);
     const first = this.#page * pageRows;
     const shown = rows.slice(first, first + pageRows);
     const range = `${number(first + 1)}–${number(first + shown.length)} of ${number(rows.length)}`;
-    return html`<div class="table-tools">${this.#search()}${pageCount > 1 ? this.#pager(range, pageCount) : nothing}</div>
+    return html`<div class="table-tools">${this.#search()}${this.#bulkTools(selected, rows)}${pageCount > 1 ? this.#pager(range, pageCount) : nothing}</div>
       ${shown.length > 0 ? this.#table(shown) : placeholder(`No ${noun} match the search.`)}`;
   }
 
   /** @param {Resource<Row[]>} resource */
   renderLoaded(resource) {
     return loaded(resource, (all) => this.render(all));
+  }
+
+  clearSelection() {
+    this.#selected.clear();
+  }
+
+  /**
+   * Rows that the search hides lose their selection, so that no action affects them unseen.
+   *
+   * @param {Row[]} rows
+   */
+  #selectedAmong(rows) {
+    const { key } = this.#definition;
+    const selected = rows.filter((row) => this.#selected.has(key(row)));
+    this.#selected = new Set(selected.map(key));
+    return selected;
+  }
+
+  /**
+   * @param {Row[]} rows
+   * @param {boolean} isSelected
+   */
+  #select(rows, isSelected) {
+    for (const key of rows.map(this.#definition.key)) {
+      if (!isSelected) {
+        this.#selected.delete(key);
+      } else if (this.#selected.size < SELECTED_MAX) {
+        this.#selected.add(key);
+      }
+    }
+    update();
+  }
+
+  /**
+   * @param {Row[]} selected
+   * @param {Row[]} rows all that match the search
+   */
+  #bulkTools(selected, rows) {
+    const { bulk, noun } = this.#definition;
+    if (!bulk || selected.length === 0) {
+      return nothing;
+    }
+    const most = Math.min(rows.length, SELECTED_MAX);
+    const selectAll = html`<button type="button" class="link" @click=${() => this.#select(rows, true)}>
+      Select ${most < rows.length ? "the first" : "all"} ${number(most)}
+    </button>`;
+    return html`<div class="actions" role="group" aria-label="Selected ${noun}">
+      <strong aria-live="polite">${number(selected.length)} selected${selected.length === SELECTED_MAX ? ", the limit" : ""}</strong>
+      ${bulk.actions(selected)} ${selected.length < most ? selectAll : nothing}
+      <button type="button" class="link" @click=${() => this.#select(rows, false)}>Clear</button>
+    </div>`;
+  }
+
+  /**
+   * @param {Row[]} rows
+   * @param {string} name
+   * @param {unknown} content
+   */
+  #withCheckbox(rows, name, content) {
+    const isChecked = rows.every((row) => this.#selected.has(this.#definition.key(row)));
+    /** @param {{ target: HTMLInputElement }} event */
+    const onChange = ({ target }) => {
+      target.checked = isChecked; // rendering decides, since the limit may refuse it
+      this.#select(rows, !isChecked);
+    };
+    return html`<div class="selectable">
+      <input type="checkbox" aria-label="Select ${name}" .checked=${isChecked} @change=${onChange}><div>${content}</div>
+    </div>`;
   }
 
   /** @param {Row[]} rows */
@@ -123,20 +198,26 @@ export class Table {
 
   /** @param {Row[]} rows */
   #table(rows) {
-    const { noun, columns, key } = this.#definition;
+    const { noun, columns, key, bulk } = this.#definition;
     /** @param {Row} row */
     const cells = (row) =>
-      columns.map(({ title, kind, cell }) => html`<td class=${kind ?? nothing} data-title=${title}>${cell(row)}</td>`);
+      columns.map(({ title, kind, cell }, index) => {
+        const content = bulk && index === 0 ? this.#withCheckbox([row], bulk.name(row), cell(row)) : cell(row);
+        return html`<td class=${kind ?? nothing} data-title=${title}>${content}</td>`;
+      });
     return html`<div class="table-frame">
       <table class="rows" aria-label=${noun}>
-        <thead><tr>${columns.map((column) => this.#header(column))}</tr></thead>
+        <thead><tr>${columns.map((column, index) => this.#header(column, bulk && index === 0 ? rows : undefined))}</tr></thead>
         <tbody>${repeat(rows, key, (row) => html`<tr>${cells(row)}</tr>`)}</tbody>
       </table>
     </div>`;
   }
 
-  /** @param {Column<Row>} column */
-  #header(column) {
+  /**
+   * @param {Column<Row>} column
+   * @param {Row[]} [rows] what its checkbox selects, if it has one
+   */
+  #header(column, rows) {
     const isSorted = column === this.#sortColumn;
     const order = this.#isDescending ? "descending" : "ascending";
     const sort = () => {
@@ -144,8 +225,11 @@ export class Table {
       this.#sortColumn = column;
       this.#show(0);
     };
+    const title = column.sortKey
+      ? html`<button type="button" @click=${sort}>${column.title}</button>`
+      : html`<span>${column.title}</span>`;
     return html`<th scope="col" class=${column.kind ?? nothing} aria-sort=${isSorted ? order : nothing}>
-      ${column.sortKey ? html`<button type="button" @click=${sort}>${column.title}</button>` : html`<span>${column.title}</span>`}
+      ${rows ? this.#withCheckbox(rows, "this page", title) : title}
     </th>`;
   }
 }

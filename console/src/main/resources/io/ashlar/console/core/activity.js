@@ -1,10 +1,10 @@
-// I/O statistics over time. The cluster keeps no history, so it starts when the console first asks.
+// Live I/O statistics, from when the console first asks.
 
 /** @import { Activity, IoActivity, VolumeActivity } from "contract" */
 /** @import { Poller, Resource } from "./polling.js" */
 import { path } from "./api.js";
 
-export const HISTORY_SECONDS = 300;
+const KEPT_SECONDS = 300;
 
 /** Samples that lie further apart are not joined by a line. */
 const GAP_SECONDS = 15;
@@ -29,25 +29,28 @@ export function rates(parts) {
   };
 }
 
-export class History {
+export class RecentActivity {
   /** @type {Sample[]} a new array after each change */
   samples = [];
 
-  /** @param {{ reads: IoActivity, writes: IoActivity }[]} sources */
-  add(sources) {
+  /**
+   * @param {{ reads: IoActivity, writes: IoActivity }[]} sources
+   * @param {VolumeActivity[]} volumes if one of them was not measured, the sample is a gap
+   */
+  add(sources, volumes) {
     const seconds = Date.now() / 1000;
-    const kept = this.samples.filter((sample) => sample.seconds > seconds - HISTORY_SECONDS);
+    const kept = this.samples.filter((sample) => sample.seconds > seconds - KEPT_SECONDS);
     const last = kept.at(-1);
     if (last && seconds - last.seconds > GAP_SECONDS) {
       kept.push({ seconds: last.seconds + 1 });
     }
     const reads = rates(sources.map((source) => source.reads));
     const writes = rates(sources.map((source) => source.writes));
-    this.samples = [...kept, { seconds, reads, writes }];
+    this.samples = [...kept, volumes.some(({ unmeasured }) => unmeasured) ? { seconds } : { seconds, reads, writes }];
   }
 }
 
-export const clusterHistory = new History();
+export const clusterActivity = new RecentActivity();
 
 /**
  * The node measures for the given seconds before it answers, which paces these requests.
@@ -58,19 +61,19 @@ export const clusterHistory = new History();
 export function pollClusterActivity(poller) {
   return poller.poll("/v1/statistics?seconds=3", {
     pauseMillis: 2000,
-    onData: (activity) => clusterHistory.add(activity.nodes),
+    onData: (activity) => clusterActivity.add(activity.nodes, activity.volumes),
   });
 }
 
 /**
  * @param {Poller} poller
  * @param {string} volume
- * @param {History} history
+ * @param {RecentActivity} recent
  * @returns {Resource<VolumeActivity>}
  */
-export function pollVolumeActivity(poller, volume, history) {
+export function pollVolumeActivity(poller, volume, recent) {
   return poller.poll(path`/v1/volumes/${volume}/statistics?seconds=2`, {
     pauseMillis: 500,
-    onData: (activity) => history.add([activity]),
+    onData: (activity) => recent.add([activity], [activity]),
   });
 }

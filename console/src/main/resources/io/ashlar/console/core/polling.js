@@ -66,6 +66,13 @@ export class Poller {
     return resource;
   }
 
+  /** A poller that can be closed earlier than this one. */
+  part() {
+    const part = new Poller();
+    this.#closing.signal.addEventListener("abort", () => part.close(), { signal: part.#closing.signal });
+    return part;
+  }
+
   close() {
     this.#closing.abort();
   }

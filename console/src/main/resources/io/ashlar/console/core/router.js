@@ -14,6 +14,7 @@ import { Poller } from "./polling.js";
  * @typedef {object} Section
  * @property {string} id the first segment of its fragment
  * @property {string} title
+ * @property {string} group the tab that it is under
  * @property {Page} page
  * @property {Page} [detail] for a fragment with a name after the id
  * @property {boolean} [isForProjects] whether the token of a project may see it

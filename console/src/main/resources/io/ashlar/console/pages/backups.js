@@ -50,7 +50,10 @@ const policiesTable = new Table({
       kind: "buttons",
       cell: (policy) => [
         action("Run", () => runPolicy(policy.name), { subject: policy.name }),
-        action("Verify", () => verifyPolicy(policy.name), { subject: policy.name }),
+        action("Verify", () => verifyPolicy(policy.name), {
+          subject: policy.name,
+          disabledReason: policy.last ? undefined : "It has no backup yet",
+        }),
         action("Edit", () => editPolicy(policy), { subject: policy.name }),
         action("Delete", () => deletePolicy(policy.name), { subject: policy.name, style: "danger" }),
       ],

@@ -1,14 +1,14 @@
 // The cluster at a glance: health, capacity and I/O.
 
+import { conditions } from "../components/conditions.js";
 /** @import { Activity, Capacity, PoolCapacity, Status } from "contract" */
 /** @import { Rates } from "../core/activity.js" */
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
-import { activityCharts } from "../components/charts.js";
-import { conditions } from "../components/conditions.js";
+import { capacityCard, ioCard } from "../components/history.js";
 import { Table } from "../components/table.js";
-import { bar, card, loaded, pageHeading, volumeAnchor } from "../components/widgets.js";
-import { clusterHistory, pollClusterActivity, rates } from "../core/activity.js";
+import { anchor, bar, card, loaded, pageHeading, volumeAnchor } from "../components/widgets.js";
+import { clusterActivity, pollClusterActivity, rates } from "../core/activity.js";
 import { bytes, bytesPerSecond, millis, number } from "../core/format.js";
 import { html } from "../core/libraries.js";
 
@@ -21,7 +21,7 @@ const poolsTable = new Table({
   pageRows: 10,
   key: (pool) => pool.name,
   columns: [
-    { title: "Pool", cell: (pool) => pool.name },
+    { title: "Pool", cell: (pool) => anchor("pools", pool.name) },
     { title: "Replicas", kind: "number", cell: (pool) => pool.replicas },
     { title: "Used, raw", kind: "number", cell: (pool) => bytes(pool.usedBytes) },
     { title: "Replicated", kind: "number", cell: (pool) => bytes(pool.replicatedBytes ?? 0) },
@@ -51,9 +51,11 @@ export function overviewPage({ poller, session }) {
   /** @type {Resource<Capacity>} */
   const capacity = poller.poll("/v1/capacity", { pauseMillis: CAPACITY_PAUSE_MILLIS });
   const activity = pollClusterActivity(poller);
+  const io = ioCard("I/O of all volumes", poller, "/v1/history", clusterActivity);
+  const space = capacityCard(poller, capacity);
   return () =>
     html`${pageHeading("Overview")} ${loaded(status, tiles)} ${card("Health", loaded(session.health, conditions))}
-      ${card("I/O of all volumes", activityCharts(clusterHistory))}
+      ${io()} ${space()}
       <div class="columns">
         ${card("Busiest volumes", loaded(activity, busiest))}
         ${card(

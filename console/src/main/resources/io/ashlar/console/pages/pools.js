@@ -6,7 +6,7 @@
 import { createPool, deletePool, editPool } from "../actions/pools.js";
 import { setLatencyTarget, setQos } from "../actions/qos.js";
 import { Table } from "../components/table.js";
-import { action, pageHeading, remark } from "../components/widgets.js";
+import { action, anchor, pageHeading, remark } from "../components/widgets.js";
 import { number, qosLimits } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
 
@@ -15,7 +15,7 @@ const table = new Table({
   noun: "pools",
   key: ({ id }) => id,
   columns: [
-    { title: "Pool", cell: ({ name }) => html`<strong>${name}</strong>`, sortKey: ({ name }) => name },
+    { title: "Pool", cell: ({ name }) => anchor("pools", name), sortKey: ({ name }) => name },
     { title: "Replicas", kind: "number", cell: redundancyOf },
     { title: "Minimum in sync", kind: "number", cell: ({ inSyncMin }) => inSyncMin },
     { title: "Placement groups", kind: "number", cell: ({ placementGroups }) => number(placementGroups) },
@@ -30,7 +30,12 @@ const table = new Table({
         action("Edit", () => editPool(pool), { subject: pool.name, needsAdmin: true }),
         action("QoS", () => setQos("pools", pool), { subject: pool.name }),
         action("Latency", () => setLatencyTarget(pool), { subject: pool.name }),
-        action("Delete", () => deletePool(pool.name), { subject: pool.name, needsAdmin: true, style: "danger" }),
+        action("Delete", () => deletePool(pool.name), {
+          subject: pool.name,
+          needsAdmin: true,
+          style: "danger",
+          disabledReason: pool.volumes > 0 ? "The pool has volumes" : undefined,
+        }),
       ],
     },
   ],

@@ -3,6 +3,7 @@
 /** @import { TrashedVolume } from "contract" */
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
+import { purgeVolumes, restoreVolumes } from "../actions/bulk.js";
 import { purgeVolume, restoreVolume } from "../actions/volumes.js";
 import { compare, Table } from "../components/table.js";
 import { action, labelChips, labelTexts, pageHeading } from "../components/widgets.js";
@@ -15,6 +16,13 @@ const table = new Table({
   empty: "The trash is empty.",
   key: (volume) => volume.id,
   searchText: ({ name, pool, labels }) => [name, pool, ...labelTexts(labels)].join(" "),
+  bulk: {
+    name: ({ name }) => name,
+    actions: (volumes) => [
+      action("Restore", () => restoreVolumes(volumes), { subject: "selected" }),
+      action("Purge", () => purgeVolumes(volumes), { subject: "selected", style: "danger" }),
+    ],
+  },
   columns: [
     {
       title: "Name",
@@ -41,5 +49,6 @@ const table = new Table({
 export function trashPage({ poller }) {
   /** @type {Resource<TrashedVolume[]>} */
   const volumes = poller.poll("/v1/trash", { onData: (all) => all.sort((a, b) => compare(b.deleted, a.deleted)) });
+  table.clearSelection();
   return () => html`${pageHeading("Trash")}<div class="card">${table.renderLoaded(volumes)}</div>`;
 }

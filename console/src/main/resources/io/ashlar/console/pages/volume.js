@@ -1,6 +1,7 @@
-// One volume: its properties, live I/O, mappings and snapshots, and how to attach it.
+// One volume: its properties, protection, I/O, mappings and snapshots, and how to attach it.
 
-/** @import { HostGroup, Snapshot, SpacePart, Status, Volume } from "contract" */
+import { deleteSnapshots, lockSnapshots } from "../actions/bulk.js";
+/** @import { HostGroup, Protection, Snapshot, SpacePart, Status, Volume } from "contract" */
 /** @import { Target } from "../actions/mappings.js" */
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
@@ -9,7 +10,8 @@ import { setPriority, setQos } from "../actions/qos.js";
 import { cloneSnapshot, createSnapshot, deleteSnapshot, lockSnapshot, rollBack } from "../actions/snapshots.js";
 import { deleteVolume, resizeVolume } from "../actions/volumes.js";
 import { attachInstructions } from "../components/attach.js";
-import { activityCharts } from "../components/charts.js";
+import { ioCard } from "../components/history.js";
+import { protectionFacts } from "../components/protection.js";
 import { stagesTable } from "../components/stages.js";
 import { Table } from "../components/table.js";
 import {
@@ -25,7 +27,7 @@ import {
   stateBadge,
   volumeAnchor,
 } from "../components/widgets.js";
-import { History, pollVolumeActivity } from "../core/activity.js";
+import { pollVolumeActivity, RecentActivity } from "../core/activity.js";
 import { path, request } from "../core/api.js";
 import { bytes, qosLimits, time } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
@@ -47,31 +49,34 @@ export function volumePage({ poller, name }) {
   /** @type {Resource<Status>} */
   const status = poller.poll("/v1/status", { pauseMillis: STATUS_PAUSE_MILLIS });
   const used = poller.once((signal) => usedBytes(name, signal));
-  const history = new History();
-  const activity = pollVolumeActivity(poller, name, history);
-  const tables = { mappings: mappingsTable(name), snapshots: snapshotsTable() };
+  /** @type {Resource<Protection>} */
+  const protection = poller.poll(path`/v1/volumes/${name}/protection`);
+  const recent = new RecentActivity();
+  const activity = pollVolumeActivity(poller, name, recent);
+  const io = ioCard("I/O", poller, path`/v1/volumes/${name}/history`, recent);
+  const tables = { mappings: mappingsTable(name), snapshots: snapshotsTable(volume) };
 
   /** @param {Volume} shown */
   const body = (shown) =>
     html`<div class="card">${properties(shown, used)}</div>
-      ${card("I/O", activityCharts(history))}
+      ${card("Protection", loaded(protection, protectionFacts))} ${io()}
+      ${card(
+        "Snapshots",
+        loaded(snapshots, (all) => tables.snapshots.render(all.toReversed())),
+      )}
       <div class="columns">
         ${card("Latency by stage", loaded(activity, stagesTable))}
         <div class="stack">
           ${card("Mappings", tables.mappings.render(mappings(shown, groups.data ?? [])))}
           ${card(
-            "Snapshots",
-            loaded(snapshots, (all) => tables.snapshots.render(all.toReversed())),
+            "Attach",
+            loaded(status, (current) => attachInstructions(shown, current)),
           )}
         </div>
-      </div>
-      ${card(
-        "Attach",
-        loaded(status, (current) => attachInstructions(shown, current)),
-      )}`;
+      </div>`;
   return () => {
     const shown = ifFound(volume);
-    return html`${pageHeading(html`<a href="#/volumes">Volumes</a> / ${name}`, shown && buttons(shown, snapshots.data ?? []))}
+    return html`${pageHeading(html`<a href="#/volumes">Volumes</a> / ${name}`, shown && buttons(shown, snapshots.data ?? [], protection.data))}
     ${loaded(volume, body)}`;
   };
 }
@@ -79,20 +84,33 @@ export function volumePage({ poller, name }) {
 /**
  * @param {Volume} volume
  * @param {Snapshot[]} snapshots
+ * @param {Protection | undefined} protection
  */
-function buttons(volume, snapshots) {
+function buttons(volume, snapshots, protection) {
   const { name } = volume;
   return [
     action("Map", () => mapVolume(name)),
-    action("Resize", () => resizeVolume(volume)),
+    action("Resize", () => resizeVolume(volume), { disabledReason: standbyReason(volume) }),
     action("QoS", () => setQos("volumes", volume)),
     login.session?.identity.project ? nothing : action("Priority", () => setPriority(volume)),
     action("Snapshot", () => createSnapshot(name)),
     action("Clone", () => cloneSnapshot(name, snapshots.toReversed()), {
       disabledReason: snapshots.length > 0 ? undefined : "A clone starts from a snapshot; create one first",
     }),
-    action("Delete", () => deleteVolume(volume), { style: "danger" }),
+    action("Delete", () => deleteVolume(volume), {
+      style: "danger",
+      disabledReason: protection?.mirror
+        ? "Take it out of its mirror first"
+        : snapshots.some(({ lockedUntil }) => lockedUntil)
+          ? "It has a locked snapshot"
+          : undefined,
+    }),
   ];
+}
+
+/** @param {Volume | undefined} volume */
+function standbyReason(volume) {
+  return volume?.standbyOf ? "It is a mirror's copy; change its source" : undefined;
 }
 
 /**
@@ -122,7 +140,7 @@ function properties(volume, used) {
     Health: stateBadge(volume.health),
     Size: bytes(volume.bytes),
     Used: used.error ? "Unknown" : used.data === undefined ? "Measuring…" : bytes(used.data),
-    Pool: volume.pool,
+    Pool: login.session?.identity.project ? volume.pool : anchor("pools", volume.pool),
     Owner: `Node ${volume.owner}`,
     "Block size": bytes(volume.logicalBlockBytes),
     Encrypted: volume.encrypted ? "Yes" : "No",
@@ -179,17 +197,31 @@ function mappingsTable(volume) {
   });
 }
 
-/** @returns {Table<Snapshot>} */
-function snapshotsTable() {
+/**
+ * @param {Resource<Volume>} volume
+ * @returns {Table<Snapshot>}
+ */
+function snapshotsTable(volume) {
   return new Table({
     noun: "snapshots",
     pageRows: 10,
-    key: (snapshot) => snapshot.name,
+    key: (snapshot) => `${snapshot.id} ${snapshot.name}`,
+    bulk: {
+      name: ({ name }) => name,
+      actions: (snapshots) => [
+        action("Lock", () => lockSnapshots(snapshots), { subject: "selected" }),
+        action("Delete", () => deleteSnapshots(snapshots), {
+          subject: "selected",
+          style: "danger",
+          disabledReason: snapshots.every(keptReason) ? "None of them can be deleted" : undefined,
+        }),
+      ],
+    },
     searchText: ({ name, created }) => `${name} ${time(created)}`,
     columns: [
       { title: "Name", kind: "text", cell: snapshotName, sortKey: (snapshot) => snapshot.name },
       { title: "Created", kind: "time", cell: ({ created }) => time(created), sortKey: ({ created }) => created },
-      { title: "Actions", kind: "buttons", cell: snapshotButtons },
+      { title: "Actions", kind: "buttons", cell: (snapshot) => snapshotButtons(snapshot, volume.data) },
     ],
   });
 }
@@ -201,12 +233,34 @@ function snapshotName({ name, isProtected, lockedUntil, clones }) {
   ${clones.length > 0 ? html`<small>Clones: ${clones.map((clone) => html`${volumeAnchor(clone)} `)}</small>` : nothing}`;
 }
 
-/** @param {Snapshot} snapshot */
-function snapshotButtons(snapshot) {
+/**
+ * Why a snapshot cannot be deleted, if so.
+ *
+ * @param {Snapshot} snapshot
+ */
+function keptReason({ lockedUntil, isProtected, clones }) {
+  if (lockedUntil) {
+    return "It is locked";
+  }
+  if (isProtected) {
+    return "It is protected";
+  }
+  return clones.length > 0 ? "Clones depend on it" : undefined;
+}
+
+/**
+ * @param {Snapshot} snapshot
+ * @param {Volume | undefined} volume
+ */
+function snapshotButtons(snapshot, volume) {
   return [
     action("Clone", () => cloneSnapshot(snapshot.volume, [snapshot]), { subject: snapshot.name }),
-    action("Roll back", () => rollBack(snapshot), { subject: snapshot.name }),
+    action("Roll back", () => rollBack(snapshot), { subject: snapshot.name, disabledReason: standbyReason(volume) }),
     action("Lock", () => lockSnapshot(snapshot), { subject: snapshot.name }),
-    action("Delete", () => deleteSnapshot(snapshot), { style: "danger", subject: snapshot.name }),
+    action("Delete", () => deleteSnapshot(snapshot), {
+      style: "danger",
+      subject: snapshot.name,
+      disabledReason: keptReason(snapshot),
+    }),
   ];
 }

@@ -4,6 +4,7 @@
 /** @import { Rates } from "../core/activity.js" */
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
+import { deleteVolumes, limitVolumes, mapVolumes, snapshotVolumes, targetsOf, unmapVolumes } from "../actions/bulk.js";
 import { createVolume } from "../actions/volumes.js";
 import { compare, Table } from "../components/table.js";
 import {
@@ -19,13 +20,16 @@ import { pollClusterActivity, rates } from "../core/activity.js";
 import { bytes, bytesPerSecond, count, millis, number } from "../core/format.js";
 import { html } from "../core/libraries.js";
 
-/** @type {Table<Volume & Partial<Rates>>} */
+/** @typedef {Volume & Partial<Rates>} Row */
+
+/** @type {Table<Row>} */
 const table = new Table({
   noun: "volumes",
   empty: "There are no volumes yet.",
   key: (row) => row.id,
   searchText: (row) =>
     [row.name, row.pool, row.health, ...labelTexts(row.labels), ...row.mappings.map(({ host }) => host)].join(" "),
+  bulk: { name: ({ name }) => name, actions: bulkButtons },
   columns: [
     {
       title: "Name",
@@ -61,6 +65,7 @@ export function volumesPage({ poller }) {
     onData: ({ volumes }) => volumes.sort((a, b) => compare(a.name, b.name)),
   });
   const activity = pollClusterActivity(poller);
+  table.clearSelection();
   return () => {
     const create = action("Create volume", () => createVolume(status.data?.pools ?? []), {
       style: "primary",
@@ -71,12 +76,28 @@ export function volumesPage({ poller }) {
   };
 }
 
+/** @param {Row[]} volumes */
+function bulkButtons(volumes) {
+  const subject = "selected";
+  const isAnyMapped = volumes.some((volume) => targetsOf(volume).length > 0);
+  return [
+    action("Snapshot", () => snapshotVolumes(volumes), { subject }),
+    action("Map", () => mapVolumes(volumes), { subject }),
+    action("Unmap", () => unmapVolumes(volumes), {
+      subject,
+      disabledReason: isAnyMapped ? undefined : "None is mapped",
+    }),
+    action("QoS", () => limitVolumes(volumes), { subject }),
+    action("Delete", () => deleteVolumes(volumes), { subject, style: "danger" }),
+  ];
+}
+
 /**
  * @param {Volume[]} volumes
  * @param {Resource<Activity>} activity
  */
 function rows(volumes, { data, error }) {
-  const measured = error ? [] : (data?.volumes ?? []);
+  const measured = error ? [] : (data?.volumes ?? []).filter(({ unmeasured }) => !unmeasured);
   const byName = new Map(measured.map(({ volume, reads, writes }) => [volume, rates([reads, writes])]));
   return volumes.map((volume) => ({ ...volume, ...byName.get(volume.name) }));
 }

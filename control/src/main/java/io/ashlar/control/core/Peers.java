@@ -18,6 +18,11 @@ public interface Peers {
     /** Like {@link #ask}, for a volume's fence certificates. */
     Map<NodeId, Schemas.FenceProof> fenceProofs(Collection<NodeRecord> nodes, VolumeId volume);
 
+    /** Like {@link #get}, for counters; a node may leave out histograms and stages. */
+    default Map<NodeId, Schemas.OwnerCounts> briefCounts(Collection<NodeRecord> nodes) {
+        return get(nodes, Schemas.OwnerCounts.class);
+    }
+
     /** Like {@link #ask}, for what each node has recorded. It waits a few seconds. */
     default Map<NodeId, Schemas.LocalHistory> history(
             Collection<NodeRecord> nodes, HistoryQuery query) {

@@ -43,12 +43,14 @@ public final class StatisticsOperations {
     /**
      * One process's counters.
      *
-     * @param seconds between its two samples
+     * @param hasInterval whether it gave two samples
+     * @param seconds between them
      * @param total since it started
      * @param recent between its two samples; empty if there is only one
      * @param stages likewise
      */
     private record Counted(
+            boolean hasInterval,
             double seconds,
             SortedMap<VolumeId, IoSample> total,
             SortedMap<VolumeId, IoSample> recent,
@@ -114,13 +116,15 @@ public final class StatisticsOperations {
             VolumeRecord volume, SortedMap<NodeId, Counted> counted) {
         Totals totals = new Totals();
         counted.values().forEach(counts -> totals.add(counts, volume.id()));
+        Counted owner = counted.get(volume.owner().node());
         return new Schemas.VolumeActivity(
                 volume.name(),
                 volume.owner().node().value(),
                 totals.queueDepth(),
                 totals.of(IoKind.READ),
                 totals.of(IoKind.WRITE),
-                totals.of(IoKind.OTHER));
+                totals.of(IoKind.OTHER),
+                owner != null && owner.hasInterval() ? null : true);
     }
 
     private SortedMap<NodeId, Counted> measure(int seconds) {
@@ -142,29 +146,63 @@ public final class StatisticsOperations {
         if (then == null
                 || !then.incarnation().equals(now.incarnation())
                 || then.nanos() >= now.nanos()) {
-            return new Counted(1, total, new TreeMap<>(), new TreeMap<>());
+            return new Counted(false, 1, total, new TreeMap<>(), new TreeMap<>());
         }
         SortedMap<VolumeId, IoSample> earlier = samples(then);
         SortedMap<VolumeId, IoSample> recent = new TreeMap<>(total);
         recent.replaceAll(
                 (volume, sample) -> sample.since(earlier.getOrDefault(volume, IoSample.NONE)));
         return new Counted(
+                true,
                 (now.nanos() - then.nanos()) / NANOS_PER_SECOND,
                 total,
                 recent,
                 StageSums.between(then, now));
     }
 
-    /** The counters of the nodes that answer. */
-    public SortedMap<NodeId, Schemas.OwnerCounts> ask() {
-        ControlState state = control.newestKnown();
-        NodeId self = local.self().node();
-        List<NodeRecord> others =
-                state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
+    private SortedMap<NodeId, Schemas.OwnerCounts> ask() {
         SortedMap<NodeId, Schemas.OwnerCounts> answers =
-                new TreeMap<>(peers.get(others, Schemas.OwnerCounts.class));
-        answers.put(self, local());
+                new TreeMap<>(peers.get(others(), Schemas.OwnerCounts.class));
+        answers.put(local.self().node(), local());
         return answers;
+    }
+
+    /** The {@link #localBrief} counters of the nodes that answer. */
+    public SortedMap<NodeId, Schemas.OwnerCounts> askBriefly() {
+        SortedMap<NodeId, Schemas.OwnerCounts> answers = new TreeMap<>(peers.briefCounts(others()));
+        answers.put(local.self().node(), localBrief());
+        return answers;
+    }
+
+    private List<NodeRecord> others() {
+        NodeId self = local.self().node();
+        return control.newestKnown().nodes().values().stream()
+                .filter(n -> !n.id().equals(self))
+                .toList();
+    }
+
+    /** A small part of the size of {@link #local}: no idle volumes, no stages, and one bucket. */
+    public Schemas.OwnerCounts localBrief() {
+        List<Schemas.VolumeCounts> volumes = new ArrayList<>();
+        local.moves()
+                .statistics()
+                .forEach((volume, sample) -> {
+                    if (sample.byKind().values().stream().anyMatch(done -> done.operations() > 0)) {
+                        volumes.add(
+                                new Schemas.VolumeCounts(
+                                        volume.value(),
+                                        sample.queueDepth(),
+                                        briefCounts(sample.of(IoKind.READ)),
+                                        briefCounts(sample.of(IoKind.WRITE)),
+                                        briefCounts(sample.of(IoKind.OTHER)),
+                                        List.of()));
+                    }
+                });
+        return ownerCounts(volumes);
+    }
+
+    private static Schemas.IoCounts briefCounts(IoSample.Done done) {
+        return new Schemas.IoCounts(done.bytes(), done.nanos(), List.of(0L, done.operations()));
     }
 
     /** This process's counters. */
@@ -189,6 +227,10 @@ public final class StatisticsOperations {
                             counts(sample.of(IoKind.OTHER)),
                             stages.getOrDefault(volume, List.of())));
         }
+        return ownerCounts(volumes);
+    }
+
+    private Schemas.OwnerCounts ownerCounts(List<Schemas.VolumeCounts> volumes) {
         return new Schemas.OwnerCounts(
                 local.self().node().value(),
                 Long.toHexString(local.self().incarnation()),

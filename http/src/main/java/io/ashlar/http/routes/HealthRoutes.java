@@ -54,7 +54,9 @@ final class HealthRoutes {
                                 r.query("seconds", 1, SlowestOperations.SECONDS_MAX, 60),
                                 r.query("rows", 1, SlowestOperations.ROWS_MAX, 20)));
         routes.get("/v1/local/slowest", (r, p) -> ops.slowest.local());
-        routes.get("/v1/local/statistics", (r, p) -> ops.statistics.local());
+        routes.get(
+                "/v1/local/statistics",
+                (r, p) -> r.flag("brief") ? ops.statistics.localBrief() : ops.statistics.local());
     }
 
     private static int seconds(ApiRequest request) {

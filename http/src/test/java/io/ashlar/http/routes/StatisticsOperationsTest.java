@@ -17,6 +17,8 @@ import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.Fixtures;
+import io.ashlar.volume.statistics.IoKind;
+import io.ashlar.volume.statistics.IoSample;
 import io.ashlar.volume.statistics.LatencyBuckets;
 import java.time.Duration;
 import java.util.Collection;
@@ -142,6 +144,28 @@ class StatisticsOperationsTest {
         assertThat(volume.reads().stages())
                 .isEqualTo(new Schemas.Stages(0, 0.1, 0.4, 1.0, 0.1, 0.4, 0));
         assertThat(volume.writes().stages()).isNull();
+    }
+
+    /** Its rates are 0, which a chart must not show as an idle volume. */
+    @Test
+    void aVolumeWhoseOwnerWasSilentIsUnmeasured() {
+        assertThat(handlers.volume("db", 1).unmeasured()).isNull();
+        counts.clear();
+        assertThat(handlers.volume("db", 1).unmeasured()).isTrue();
+    }
+
+    @Test
+    void briefCountersHaveTheSameTotals() {
+        var done = new IoSample.Done(8192, 5000, new TreeMap<>(Map.of(3, 4L, 9, 1L)));
+        ApiFixture.MOVES.samples.put(new VolumeId(1), new IoSample(0, Map.of(IoKind.READ, done)));
+        ApiFixture.MOVES.samples.put(new VolumeId(2), IoSample.NONE);
+        try {
+            assertThat(handlers.localBrief().volumes())
+                    .extracting(Schemas.VolumeCounts::reads)
+                    .containsExactly(new Schemas.IoCounts(8192, 5000, List.of(0L, 5L)));
+        } finally {
+            ApiFixture.MOVES.samples.clear();
+        }
     }
 
     @Test

@@ -29,6 +29,17 @@ import org.openqa.selenium.logging.LoggingPreferences;
 public final class Browser implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+    private static final int WIDTH = 1360;
+    private static final int HEIGHT = 900;
+
+    /** The labels of the buttons in tables that the user would have to scroll to. */
+    private static final String CLIPPED_BUTTONS =
+            """
+            [...document.querySelectorAll('td button')]
+                .filter(b => b.getBoundingClientRect().right > b.closest('.table-frame').getBoundingClientRect().right)
+                .map(b => b.ariaLabel ?? b.innerText)
+            """;
+
     private final ChromeDriver driver;
 
     /**
@@ -65,7 +76,7 @@ public final class Browser implements AutoCloseable {
                                 .withTimeout(TIMEOUT)
                                 .build(),
                         options);
-        resize(1280, 900);
+        resize(WIDTH, HEIGHT);
     }
 
     public void open(String url) {
@@ -93,6 +104,13 @@ public final class Browser implements AutoCloseable {
                         "//*[self::button or self::a][normalize-space()='%1$s' or @aria-label='%1$s'][not(@disabled)]"
                                 .formatted(text))
                 .click();
+    }
+
+    /** Opens a page through its tab. */
+    public void go(String tab, String page) throws InterruptedException {
+        click(tab);
+        awaitText("header [aria-current]", tab);
+        click(page);
     }
 
     WebElement field(String label) throws InterruptedException {
@@ -155,7 +173,7 @@ public final class Browser implements AutoCloseable {
         await(
                 "the dialog is closed",
                 () -> {
-                    assertThat(button.equals("Cancel") ? "" : text("dialog [role=alert]"))
+                    assertThat(button.matches("Cancel|Close") ? "" : text("dialog [role=alert]"))
                             .as("the form's error")
                             .isEmpty();
                     return all("dialog").isEmpty();
@@ -205,9 +223,15 @@ public final class Browser implements AutoCloseable {
                 .toList();
     }
 
-    /** Saves the page as on a desktop and as on a phone, and checks that it fits the phone. */
+    /** Saves the page as on a desktop and as on a phone, and checks that it fits several widths. */
     void screenshots(String name) throws IOException, InterruptedException {
         screenshot(ConsoleCluster.OUTPUT.resolve(name + ".png"));
+        for (int width : List.of(WIDTH, 1024, 800)) {
+            resize(width, HEIGHT);
+            assertThat((List<?>) evaluate(CLIPPED_BUTTONS))
+                    .as("clipped buttons of %s at %s pixels", name, width)
+                    .isEmpty();
+        }
         resize(375, 740);
         await(
                 name + " fits a phone",
@@ -215,7 +239,7 @@ public final class Browser implements AutoCloseable {
                         Boolean.TRUE.equals(
                                 evaluate("document.documentElement.scrollWidth <= innerWidth")));
         screenshot(ConsoleCluster.OUTPUT.resolve(name + "-phone.png"));
-        resize(1280, 900);
+        resize(WIDTH, HEIGHT);
     }
 
     /** Saves the whole page, at its present width. */

@@ -228,6 +228,8 @@ final class ConsoleActionsIT {
         browser.await(
                 "the verification", () -> !browser.text("[aria-label=Policies]").contains("Never"));
         browser.screenshots("backups");
+        show("volumes/db", "Backed up Policy manual, in offsite");
+        show("backups", "Backed up");
         browser.openForm("Edit manual");
         browser.screenshots("policy-form");
         browser.complete("Monthly", "12");
@@ -406,8 +408,10 @@ final class ConsoleActionsIT {
         browser.type("API token", secret);
         browser.click("Log in");
         browser.awaitText("header", "Project acme");
-        assertThat(browser.text("nav"))
-                .isEqualTo("Volumes Hosts Schedules Trash Jobs Access Audit log");
+        assertThat(browser.text("header nav"))
+                .isEqualTo("Storage Hosts Protection Cluster Administration");
+        browser.click("Administration");
+        browser.awaitText("main nav", "Access Audit log");
         show("volumes", "There are no volumes yet");
         browser.perform("Create volume", "Name", "db", "Size", "1 GiB");
         browser.awaitText("main", "iSCSI target");
@@ -453,8 +457,85 @@ final class ConsoleActionsIT {
         assertThat(cluster.get("pools/default").path("latencyTargetMicros").asInt()).isPositive();
     }
 
+    private static List<String> names(String list) throws Exception {
+        return cluster.get(list).valueStream().map(each -> each.path("name").asString()).toList();
+    }
+
     @Test
     @Order(12)
+    void changesSelectedVolumesAndNamesThoseThatFail() throws Exception {
+        for (String name : List.of("vm-1", "vm-2", "vm-3", "spared")) {
+            cluster.ashlar("volume", "create", name, "--size", "16MiB");
+        }
+        show("volumes", "spared");
+        browser.field("Select spared").click();
+        browser.type("Search volumes", "vm-");
+        browser.field("Select this page").click();
+        browser.awaitText(".table-tools", "3 selected");
+        browser.screenshots("volumes-selected");
+
+        browser.perform("Snapshot selected", "Snapshot name", "before");
+        assertThat(cluster.get("snapshots?name=before")).hasSize(3);
+        browser.perform("QoS selected", "IOPS limit", "700");
+        assertThat(cluster.get("volumes/vm-3").at("/qos/iops").asInt()).isEqualTo(700);
+        browser.openForm("Map selected");
+        browser.choose("Map to", "Any host");
+        browser.complete();
+        browser.await("the mappings", () -> !browser.text("tbody").contains("No host"));
+        browser.openForm("Unmap selected");
+        browser.choose("Unmap from", "Any host");
+        browser.complete();
+        assertThat(cluster.get("volumes/vm-2").hasNonNull("anyHostLun")).isFalse();
+
+        cluster.ashlar(
+                "api",
+                "PUT",
+                "/v1/volumes/vm-2/snapshots/before/lock",
+                "--body",
+                "{\"seconds\": 86400}");
+        browser.openForm("Delete selected");
+        cluster.ashlar("volume", "rename", "vm-1", "renamed");
+        cluster.ashlar("volume", "create", "vm-1", "--size", "16MiB");
+        browser.type("Type delete 3 to confirm", "delete 3");
+        browser.click("Delete");
+        browser.awaitText(
+                "dialog", "Deleted 2 of 3 volumes. vm-2: Snapshot before of volume vm-2 is locked");
+        browser.screenshots("bulk-failure");
+        browser.submit("Close");
+        assertThat(browser.takeErrors()).singleElement().asString().contains("409");
+        assertThat(names("volumes"))
+                .contains("vm-1", "vm-2", "spared")
+                .doesNotContain("renamed", "vm-3");
+
+        show("trash", "renamed");
+        browser.field("Select vm-3").click();
+        browser.perform("Restore selected");
+        browser.field("Select renamed").click();
+        browser.awaitText(".table-tools", "1 selected");
+        browser.perform("Purge selected", "Type purge 1 to confirm", "purge 1");
+        assertThat(names("trash")).doesNotContain("renamed", "vm-3");
+    }
+
+    @Test
+    @Order(13)
+    void aLockedSnapshotIsShownWholeAndOffersNoDeletion() throws Exception {
+        cluster.ashlar("volume", "create", "ledger", "--size", "16MiB");
+        show("volumes/ledger", "Last snapshot None");
+        browser.perform("Snapshot", "Snapshot name", "kept");
+        browser.perform("Snapshot", "Snapshot name", "old");
+        browser.awaitText("[aria-label=Protection]", "old; 2 snapshots in all");
+        browser.perform("Lock kept");
+        browser.awaitText("[aria-label=Snapshots]", "Locked until");
+        browser.screenshots("snapshot-locked");
+        assertThat(browser.field("Delete kept").isEnabled()).isFalse();
+
+        browser.field("Select old").click();
+        browser.perform("Delete selected", "Type delete 1 to confirm", "delete 1");
+        assertThat(names("snapshots?volume=ledger")).containsExactly("kept");
+    }
+
+    @Test
+    @Order(14)
     void changesChannelsAndTheClusterLock() throws Exception {
         show("settings", "No channels");
         browser.perform(
@@ -485,6 +566,10 @@ final class ConsoleActionsIT {
         browser.click("Cancel");
         browser.awaitText("main", "Takes effect");
         browser.screenshots("settings");
+        show("overview", "CHANGE_DELAYED");
+        assertThat(browser.all("[aria-label='Mute CHANGE_DELAYED']")).isEmpty();
+        browser.screenshots("unmutable");
+        show("settings", "Takes effect");
         browser.perform("Withdraw change " + cluster.get("locks").at("/changes/0/id").asLong());
         assertThat(cluster.get("locks").path("changes")).isEmpty();
         assertThat(browser.takeErrors()).hasSize(2).allMatch(error -> error.contains("409"));

@@ -9,6 +9,7 @@ import io.ashlar.systemtests.load.VerifyingLoad;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import io.ashlar.systemtests.nvme.NvmeController;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -82,7 +83,7 @@ final class ConsoleIT {
     @Test
     @Order(2)
     void aFormShowsTheErrorAndRemedyAndKeepsItsInput() throws Exception {
-        browser.click("Volumes");
+        browser.go("Storage", "Volumes");
         browser.click("Create volume");
         browser.type("Name", MARKUP);
         browser.type("Size", "64 MiB" + Keys.ENTER);
@@ -101,7 +102,7 @@ final class ConsoleIT {
         browser.type("IQN or NQN", HOST);
         browser.submit("Add");
 
-        browser.click("Volumes");
+        browser.go("Storage", "Volumes");
         browser.click("Create volume");
         browser.type("Name", "db");
         browser.type("Size", "64 MiB");
@@ -133,7 +134,7 @@ final class ConsoleIT {
     @Test
     @Order(4)
     void theAuditLogHasEachChangeOnceAndNoPolling() throws Exception {
-        browser.click("Audit log");
+        browser.go("Administration", "Audit log");
         browser.type("Search changes and events", "alice");
         browser.awaitText("tbody", "Cloned db@monday as db-test");
         assertThat(browser.text("tbody"))
@@ -157,7 +158,7 @@ final class ConsoleIT {
     @Test
     @Order(5)
     void markupInALabelStaysTextAndARefreshKeepsInputAndFocus() throws Exception {
-        browser.click("Volumes");
+        browser.go("Storage", "Volumes");
         browser.type("Search volumes", "db");
         WebElement search = browser.field("Search volumes");
 
@@ -191,17 +192,25 @@ final class ConsoleIT {
             load.fill(host);
             load.start(host);
             try {
+                browser.click("Live");
                 browser.await(
                         "reads and writes in the charts, and in the stages",
                         () ->
-                                browser.text(".charts")
-                                                .matches(
-                                                        "IOPS.*Reads ?[1-9].*Writes ?[1-9].*Throughput.*")
+                                showsIo()
                                         && browser.text(".stages tfoot")
                                                 .matches(
                                                         "Mean, all stages [\\d.,]+ ms [\\d.,]+ ms.*"));
+                browser.click("Hour");
+                browser.await("a recorded minute", ConsoleIT::showsIo);
                 browser.screenshots("volume");
+                browser.click("default");
+                browser.awaitText("h1", "Pools / default");
+                browser.await("the pool's minute", ConsoleIT::showsIo);
+                browser.screenshots("pool");
                 browser.click("Overview");
+                browser.await(
+                        "the used capacity",
+                        () -> browser.text("[aria-label=Capacity]").matches(".*Used ?[1-9].*"));
                 browser.awaitText("[aria-label='Busiest volumes'] tbody", "db");
                 browser.screenshots("overview");
             } finally {
@@ -224,11 +233,15 @@ final class ConsoleIT {
         }
     }
 
+    private static boolean showsIo() {
+        return browser.text(".charts").matches("IOPS.*Reads ?[1-9].*Writes ?[1-9].*Throughput.*");
+    }
+
     @Test
     @Order(7)
     void showsAJob() throws Exception {
         cluster.ashlar("scrub", "start", "--deep");
-        browser.click("Jobs");
+        browser.go("Cluster", "Jobs");
         browser.awaitText("tbody", "Deep scrub");
         browser.screenshots("jobs");
     }
@@ -236,7 +249,7 @@ final class ConsoleIT {
     @Test
     @Order(8)
     void seesAKilledNodeAndMutesItsCondition() throws Exception {
-        browser.click("Nodes");
+        browser.go("Cluster", "Nodes");
         browser.awaitText("tbody", "Node 3 Up");
         assertThat(browser.all("button.action"))
                 .as("an operator cannot drain")
@@ -258,7 +271,7 @@ final class ConsoleIT {
         browser.submit("Unmute");
         browser.await("the mute has ended", () -> browser.all("[aria-label=mutes]").isEmpty());
 
-        browser.click("Audit log");
+        browser.go("Administration", "Audit log");
         browser.type("Search changes and events", " ");
         browser.awaitText("tbody", "Cluster event NODE_DOWN Warning Node 3 does not answer");
         browser.screenshots("events");
@@ -312,7 +325,7 @@ final class ConsoleIT {
     @Order(10)
     void tellsWhenItsNodeHasNoQuorumOrDoesNotRespond() throws Exception {
         cluster.logIn(browser, "carol", "admin");
-        browser.click("Volumes");
+        browser.go("Storage", "Volumes");
         browser.awaitText("tbody", "db-test");
 
         cluster.nodes.killNode(2);
@@ -332,7 +345,27 @@ final class ConsoleIT {
         assertThat(browser.all("button.action:enabled")).isNotEmpty();
         assertThat(browser.takeErrors()).allMatch(error -> error.matches(".*(net::ERR_|503).*"));
 
-        browser.click("Audit log");
+        browser.go("Administration", "Audit log");
         browser.awaitText("tbody", "NODE_DOWN Resolved Node 3 does not answer");
+    }
+
+    @Test
+    @Order(11)
+    void theHistoryOutlastsTheKillsAndTheLossOfANodesFiles() throws Exception {
+        try (Stream<Path> files =
+                Files.walk(cluster.nodes.directory().resolve("node1/metadata/history"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.writeString(file, "damaged");
+            }
+        }
+        for (String series : List.of("volumes/db/history", "pools/default/history", "history")) {
+            assertThat(cluster.get(series).path("points").valueStream())
+                    .as(series)
+                    .anyMatch(point -> point.at("/writes/perSecond").asDouble() > 0);
+        }
+        browser.open(cluster.url("volumes/db"));
+        browser.click("Year");
+        browser.await(
+                "today's mean", () -> browser.text(".charts").matches(".*Writes ?[\\d.,]+ ms.*"));
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.WebElement;
 import tools.jackson.databind.JsonNode;
 
 /** A mirror from pairing to deletion, in the consoles of its two clusters. */
@@ -70,6 +71,12 @@ final class ConsoleMirrorsIT {
                 "a newer point",
                 () -> !north.get("mirrors/shop").path("recoveryPoint").equals(point));
 
+        browser.open(south.url("volumes/db"));
+        browser.awaitText("[aria-label=Protection]", "Healthy Mirror shop, from north");
+        assertThat(browser.all("button.action:disabled"))
+                .extracting(WebElement::getText)
+                .contains("Resize", "Roll back", "Delete");
+        browser.screenshots("volume-mirrored");
         browser.open(south.url("mirrors"));
         browser.awaitText("tbody", "Destination north db");
         browser.screenshots("mirrors");

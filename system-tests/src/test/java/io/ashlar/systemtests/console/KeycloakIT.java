@@ -168,7 +168,7 @@ final class KeycloakIT {
         useSecret("the client's secret");
         signInToConsole("alice");
         browser.awaitText("header", "(admin)");
-        browser.click("Settings");
+        browser.go("Administration", "Settings");
         browser.perform("Edit provider", "Session length", "2 h");
         assertThat(cluster.ashlar("sso", "show").path("scopes").toString())
                 .isEqualTo("[\"email\"]");

@@ -151,7 +151,7 @@ final class SingleSignOnIT {
         browser.evaluate("sessionStorage.clear()");
         browser.reload();
         cluster.logIn(browser, "root", "admin");
-        browser.click("Settings");
+        browser.go("Administration", "Settings");
         browser.openForm("Edit provider");
         assertThat(browser.value("Grants")).contains("web-team=operator:web");
         browser.complete("Session length", "2 h");

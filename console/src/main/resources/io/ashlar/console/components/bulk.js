@@ -1,0 +1,176 @@
+// A modal form that makes a change to several objects, one after the other, and lists those that fail.
+
+/** @import { Change, Values } from "./form.js" */
+import { ApiError, request } from "../core/api.js";
+import { count, number, sentence } from "../core/format.js";
+import { html, nothing, render } from "../core/libraries.js";
+import { refresh } from "../core/polling.js";
+import { closeDialogs, newDialog } from "./dialog.js";
+import { textField } from "./fields.js";
+import { formValues, IdempotencyKeys } from "./form.js";
+import { showToast } from "./toast.js";
+import { errorNotice } from "./widgets.js";
+
+/** After these, the next object would fail too, and perhaps only after a long wait. */
+const CLUSTER_ERRORS = ["unreachable", "out_of_touch", "unknown_outcome", "unauthenticated"];
+
+/**
+ * @template {{ name: string }} Subject
+ * @typedef {object} BulkDefinition
+ * @property {string} verb
+ * @property {string} done the verb in the past tense
+ * @property {string} noun in the singular
+ * @property {Subject[]} subjects
+ * @property {unknown} content its fields and explanations
+ * @property {boolean} [isDestructive]
+ * @property {boolean} [needsTyping] whether the user must type the verb and the number to confirm
+ * @property {(subject: Subject, values: Values) => Change | undefined} change none if there is nothing to do; may throw an ApiError
+ */
+
+/**
+ * @template {{ name: string }} Subject
+ * @param {BulkDefinition<Subject>} definition
+ */
+export function openBulkForm(definition) {
+  closeDialogs();
+  new BulkForm(definition).open();
+}
+
+/**
+ * All of them, since the user is about to confirm.
+ *
+ * @param {{ name: string }[]} subjects
+ */
+export function nameList(subjects) {
+  return html`<div class="checklist" tabindex="0">${subjects.map(({ name }) => html`<span class="chip">${name}</span> `)}</div>`;
+}
+
+/** @template {{ name: string }} Subject */
+class BulkForm {
+  #definition;
+  #dialog = newDialog();
+  #keys = new IdempotencyKeys();
+  #isPending = false;
+  /** @type {ApiError | undefined} */
+  #error;
+  /** @type {Set<string>} the changes that were made, which another attempt leaves out */
+  #made = new Set();
+  #progress = { done: 0, total: 0 };
+  /** @type {{ name: string, error: ApiError }[]} */
+  #failures = [];
+
+  /** @param {BulkDefinition<Subject>} definition */
+  constructor(definition) {
+    this.#definition = definition;
+  }
+
+  open() {
+    this.#render();
+    this.#dialog.showModal();
+  }
+
+  get #phrase() {
+    const { verb, subjects } = this.#definition;
+    return `${verb.toLowerCase()} ${subjects.length}`;
+  }
+
+  get #summary() {
+    const { done, total } = this.#progress;
+    return `${this.#definition.done} ${done < total ? `${number(done)} of ` : ""}${count(total, this.#definition.noun)}.`;
+  }
+
+  #render() {
+    const { verb, noun, subjects, content, isDestructive, needsTyping } = this.#definition;
+    const hasBegun = this.#progress.total > 0;
+    render(
+      html`<form @submit=${(/** @type {SubmitEvent} */ event) => this.#submit(event)}>
+        <h2 id="form-title">${verb} ${count(subjects.length, noun)}</h2>
+        ${nameList(subjects)} ${content}
+        ${needsTyping ? textField(`Type ${this.#phrase} to confirm`, "typed") : nothing} ${errorNotice(this.#error)}
+        ${hasBegun ? html`<p role="status">${this.#summary}</p>` : nothing} ${this.#failureList()}
+        <div class="actions">
+          <button type="button" @click=${() => this.#dialog.close()}>${this.#isPending ? "Stop" : hasBegun ? "Close" : "Cancel"}</button>
+          <button type="submit" class=${isDestructive ? "primary danger" : "primary"} aria-disabled=${this.#isPending}>
+            ${this.#isPending ? "Working…" : hasBegun ? "Retry the rest" : verb}
+          </button>
+        </div>
+      </form>`,
+      this.#dialog,
+    );
+  }
+
+  #failureList() {
+    return this.#failures.length > 0
+      ? html`<div class="notice critical failures" role="alert" tabindex="0">
+          ${this.#failures.map(
+            ({ name, error }) =>
+              html`<p><strong>${name}:</strong> ${sentence(error.message)} ${sentence(error.remedy)}</p>`,
+          )}
+        </div>`
+      : nothing;
+  }
+
+  /** @param {SubmitEvent} event */
+  async #submit(event) {
+    event.preventDefault();
+    if (this.#isPending) {
+      return;
+    }
+    this.#isPending = true;
+    this.#error = undefined;
+    try {
+      await this.#run(this.#changes(formValues(event)));
+      this.#onEnd();
+    } catch (error) {
+      this.#error = ApiError.of(error);
+    }
+    this.#isPending = false;
+    this.#render();
+  }
+
+  /** @param {Values} values */
+  #changes(values) {
+    const { subjects, change, needsTyping } = this.#definition;
+    if (needsTyping && values.typed !== this.#phrase) {
+      throw new ApiError("invalid", "that is another text", `type ${this.#phrase}`);
+    }
+    return subjects.flatMap((subject) => {
+      const made = change(subject, values);
+      return made ? [{ name: subject.name, change: made }] : [];
+    });
+  }
+
+  /** @param {{ name: string, change: Change }[]} changes */
+  async #run(changes) {
+    const left = changes.filter(({ change }) => !this.#made.has(JSON.stringify(change)));
+    this.#progress = { done: changes.length - left.length, total: changes.length };
+    this.#failures = [];
+    for (const { name, change } of left) {
+      if (!this.#dialog.open) {
+        return;
+      }
+      this.#render();
+      try {
+        await request(change.method, change.url, { body: change.body, idempotencyKey: this.#keys.of(change) });
+        this.#made.add(JSON.stringify(change));
+        this.#progress.done++;
+      } catch (thrown) {
+        const error = ApiError.of(thrown);
+        this.#failures.push({ name, error });
+        if (CLUSTER_ERRORS.includes(error.code)) {
+          return;
+        }
+      }
+    }
+  }
+
+  #onEnd() {
+    refresh();
+    if (this.#progress.done === this.#progress.total) {
+      this.#dialog.close();
+      showToast(this.#summary, "good");
+    } else if (!this.#dialog.open) {
+      showToast(`Stopped. ${this.#summary}`, "critical");
+    }
+  }
+}

@@ -1,0 +1,34 @@
+// One pool: its space, and the history of its I/O.
+
+/** @import { Capacity } from "contract" */
+/** @import { Resource } from "../core/polling.js" */
+/** @import { Page } from "../core/router.js" */
+import { ioCard } from "../components/history.js";
+import { facts, loaded, pageHeading } from "../components/widgets.js";
+import { path } from "../core/api.js";
+import { bytes } from "../core/format.js";
+import { html, nothing } from "../core/libraries.js";
+
+const CAPACITY_PAUSE_MILLIS = 30_000;
+
+/** @type {Page} */
+export function poolPage({ poller, name }) {
+  /** @type {Resource<Capacity>} */
+  const capacity = poller.poll("/v1/capacity", { pauseMillis: CAPACITY_PAUSE_MILLIS });
+  const io = ioCard("I/O", poller, path`/v1/pools/${name}/history`);
+  /** @param {Capacity} all */
+  const space = ({ pools }) => {
+    const pool = pools.find((each) => each.name === name);
+    return pool
+      ? html`<div class="card">
+          ${facts({
+            Replicas: pool.replicas,
+            "Used, raw": bytes(pool.usedBytes),
+            "Provisioned, raw": bytes(pool.promisedBytes),
+            "Free for hosts": bytes(pool.leftBytes),
+          })}
+        </div>`
+      : nothing;
+  };
+  return () => html`${pageHeading(html`<a href="#/pools">Pools</a> / ${name}`)} ${loaded(capacity, space)} ${io()}`;
+}
