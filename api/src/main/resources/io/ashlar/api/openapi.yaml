@@ -4994,18 +4994,20 @@ components:
       required: [name, status]
       properties:
         name: {type: string, description: 'The kernel''s name, such as sda'}
-        status: {type: string, description: 'OK, WORN, FAILING, or UNKNOWN without a report'}
+        status: {type: string, description: 'OK, WORN, FAILING, or UNKNOWN without a report, or for an SSD whose wear is unknown'}
         problem: {type: [string, 'null'], description: 'The reason for another status than OK'}
         model: {type: [string, 'null']}
         serial: {type: [string, 'null']}
         slot: {type: [string, 'null'], description: 'Its enclosure slot, or else its path on the bus'}
-        wearPercent: {type: [integer, 'null'], format: int64, description: 'The used part of its rated endurance'}
+        wearPercent: {type: [integer, 'null'], format: int64, description: 'The used part of its rated endurance, by its own statistics'}
         sparePercent: {type: [integer, 'null'], format: int64}
         mediaErrors: {type: [integer, 'null'], format: int64, description: 'Uncorrectable errors and pending sectors'}
         reallocatedSectors: {type: [integer, 'null'], format: int64}
         temperatureCelsius: {type: [integer, 'null'], format: int64}
         temperatureLimitCelsius: {type: [integer, 'null'], format: int64}
         reportedAt: {type: [string, 'null'], format: date-time}
+        hot: {type: [boolean, 'null'], description: 'Whether it has reached that limit, or warns of its temperature'}
+        unanswered: {type: [string, 'null'], description: 'Why a disk that had a report has no newer one. The other fields are then as last seen'}
     SlowCommands:
       type: object
       required: [commands, silentNodes]

@@ -41,7 +41,11 @@ final class DiskText {
                         cell(disk.temperatureCelsius(), ""),
                         (device.failure() == null ? "" : "as last seen: ")
                                 + disk.status().toLowerCase(Locale.ROOT)
-                                + (disk.problem() == null ? "" : ": " + disk.problem()));
+                                + (disk.problem() == null ? "" : ": " + disk.problem())
+                                + (disk.unanswered() == null
+                                        ? ""
+                                        : "; no report since %s (%s)"
+                                                .formatted(disk.reportedAt(), disk.unanswered())));
             }
         }
         return isEmpty ? "" : "\n" + table.render();

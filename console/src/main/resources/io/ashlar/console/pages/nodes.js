@@ -113,7 +113,7 @@ function diskState({ device }) {
 }
 
 /** @param {PhysicalDisk} disk */
-function smart({ name, status, problem, model, serial, slot, wearPercent, temperatureCelsius }) {
+function smart({ name, status, problem, unanswered, model, serial, slot, wearPercent, temperatureCelsius }) {
   const tone = status === "OK" ? "good" : status === "UNKNOWN" ? "neutral" : "warning";
   const details = [
     model,
@@ -122,8 +122,9 @@ function smart({ name, status, problem, model, serial, slot, wearPercent, temper
     wearPercent == null ? null : `${wearPercent} % worn`,
     temperatureCelsius == null ? null : `${temperatureCelsius} °C`,
   ];
+  const silence = unanswered == null ? null : `no new report: ${unanswered}`;
   return html`<div>${name} ${badge(status === "OK" ? "OK" : words(status), tone)}
-    <small>${details.filter(Boolean).join(", ")}</small>${remark(problem)}</div>`;
+    <small>${details.filter(Boolean).join(", ")}</small>${remark(problem)}${remark(silence)}</div>`;
 }
 
 /** @param {Disk} disk */

@@ -4,11 +4,11 @@ import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,6 +24,32 @@ public final class DiskChecks {
     /** Reports are collected every ten minutes. */
     private static final Duration REPORT_AGE_MAX = Duration.ofHours(2);
 
+    private static final int SUFFIX_MAX = 60;
+
+    /** A disk and its devices. Failed ones count, so that a disk's death resolves nothing. */
+    private record Use(Schemas.Disk disk, String subject, List<Schemas.Device> devices) {
+        /** A failed device has an old report. */
+        Use and(Use other) {
+            return new Use(
+                    working().isEmpty() ? other.disk : disk,
+                    subject,
+                    Stream.concat(devices.stream(), other.devices.stream()).distinct().toList());
+        }
+
+        List<Schemas.Device> working() {
+            return devices.stream().filter(device -> device.failure() == null).toList();
+        }
+
+        /** A disk that sleeps or does not answer says nothing about the collector. */
+        boolean isStale(long nowMillis) {
+            String at = disk.reportedAt();
+            return at != null
+                    && disk.unanswered() == null
+                    && !working().isEmpty()
+                    && nowMillis - Instant.parse(at).toEpochMilli() > REPORT_AGE_MAX.toMillis();
+        }
+    }
+
     private DiskChecks() {}
 
     /** Raises a disk's conditions once, also if it has several devices. */
@@ -32,22 +58,18 @@ public final class DiskChecks {
             List<Schemas.Device> devices,
             @Nullable Long nowMillis,
             Consumer<Condition> raise) {
-        Map<Schemas.Disk, List<Schemas.Device>> disks = new LinkedHashMap<>();
+        Map<String, Use> uses = new LinkedHashMap<>();
         for (Schemas.Device device : devices) {
-            if (device.failure() == null) {
-                disksOf(device)
-                        .forEach(disk ->
-                                disks.computeIfAbsent(disk, _ -> new ArrayList<>()).add(device));
+            for (Schemas.Disk disk : disksOf(device)) {
+
+                uses.merge(
+                        disk.name() + " " + disk.serial(),
+                        new Use(disk, subject(device, disk), List.of(device)),
+                        Use::and);
             }
         }
-        disks.forEach((disk, on) -> check(node, disk, on, raise));
-        if (nowMillis != null
-                && disks.keySet().stream()
-                        .map(Schemas.Disk::reportedAt)
-                        .filter(Objects::nonNull)
-                        .anyMatch(at ->
-                                nowMillis - Instant.parse(at).toEpochMilli()
-                                        > REPORT_AGE_MAX.toMillis())) {
+        uses.values().forEach(use -> check(node, use, raise));
+        if (nowMillis != null && uses.values().stream().anyMatch(use -> use.isStale(nowMillis))) {
             raise.accept(
                     HealthCode.SMART_REPORTS_STALE.about(
                             Subjects.node(node),
@@ -57,39 +79,79 @@ public final class DiskChecks {
         }
     }
 
-    private static void check(
-            int node, Schemas.Disk disk, List<Schemas.Device> devices, Consumer<Condition> raise) {
-        String subject = "device/" + devices.getFirst().id();
+    /**
+     * A device's further disks have subjects of their own, to be announced and muted separately.
+     */
+    private static String subject(Schemas.Device device, Schemas.Disk disk) {
+        String subject = "device/" + device.id();
+        String suffix =
+                Objects.requireNonNullElse(disk.serial(), disk.name())
+                        .replaceAll("[^A-Za-z0-9._-]", "_");
+        return disk.equals(disksOf(device).getFirst())
+                ? subject
+                : subject + "/" + suffix.substring(Math.max(0, suffix.length() - SUFFIX_MAX));
+    }
+
+    private static void check(int node, Use use, Consumer<Condition> raise) {
+        Schemas.Disk disk = use.disk();
         String name = "node " + node + ": disk " + describe(disk);
-        String drain =
-                devices.stream().allMatch(device -> Boolean.TRUE.equals(device.draining()))
-                        ? "replace the disk once 'ashlar node show %s' says 'drained'"
-                                .formatted(node)
-                        : "run 'ashlar device drain %s %s'%s, and replace the disk"
-                                .formatted(
-                                        node,
-                                        devices.getFirst().id(),
-                                        devices.size() > 1 ? ", also for its other devices" : "");
+        String since =
+                disk.unanswered() == null
+                        ? ""
+                        : "; no report since %s (%s)"
+                                .formatted(disk.reportedAt(), disk.unanswered());
+        String remedy = remedy(node, use.working());
         if (disk.status().equals(FAILING)) {
             raise.accept(
                     HealthCode.DISK_FAILING.about(
-                            subject, name + " is failing: " + disk.problem(), drain));
+                            use.subject(),
+                            name + " is failing: " + disk.problem() + since,
+                            remedy));
         } else if (disk.status().equals(WORN)) {
             raise.accept(
                     HealthCode.DISK_WORN.about(
-                            subject,
-                            name + " is worn: " + disk.problem(),
-                            "mute this while the figure is stable; otherwise " + drain));
+                            use.subject(),
+                            name + " is worn: " + disk.problem() + since,
+                            use.working().isEmpty()
+                                    ? remedy
+                                    : "mute this while the figure is stable; otherwise " + remedy));
         }
+        if (!use.working().isEmpty()) {
+            heat(disk)
+                    .ifPresent(heat ->
+                            raise.accept(
+                                    HealthCode.DISK_HOT.about(
+                                            use.subject(),
+                                            name + heat + since,
+                                            "check the server's fans and airflow")));
+        }
+    }
+
+    private static String remedy(int node, List<Schemas.Device> working) {
+        if (working.isEmpty()) {
+            return "its device has failed; replace the disk";
+        }
+        return working.stream().allMatch(device -> Boolean.TRUE.equals(device.draining()))
+                ? "replace the disk once 'ashlar node show %s' says 'drained'".formatted(node)
+                : "run 'ashlar device drain %s %s'%s, and replace the disk"
+                        .formatted(
+                                node,
+                                working.getFirst().id(),
+                                working.size() > 1 ? ", also for its other devices" : "");
+    }
+
+    /** Nodes of release 0.5.0 report only the figures. */
+    private static Optional<String> heat(Schemas.Disk disk) {
         Long celsius = disk.temperatureCelsius();
         Long limit = disk.temperatureLimitCelsius();
         if (celsius != null && limit != null && celsius >= limit) {
-            raise.accept(
-                    HealthCode.DISK_HOT.about(
-                            subject,
-                            "%s is at %s C, and its limit is %s C".formatted(name, celsius, limit),
-                            "check the server's fans and airflow"));
+            return Optional.of(" is at %s C, and its limit is %s C".formatted(celsius, limit));
         }
+        return Boolean.TRUE.equals(disk.hot())
+                ? Optional.of(
+                        " warns of its temperature"
+                                + (celsius == null ? "" : " of " + celsius + " C"))
+                : Optional.empty();
     }
 
     /** Says which disks to pull for a device; empty if no report has identified them. */

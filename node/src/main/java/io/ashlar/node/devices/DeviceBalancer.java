@@ -52,12 +52,16 @@ public final class DeviceBalancer {
 
     /** What a plan depends on. Listing chunks is costly, so a futile round is not repeated. */
     private record Inputs(
-            List<DeviceId> sources, List<Long> fills, Map<DeviceId, List<PgId>> replicas) {}
+            List<DeviceId> sources,
+            Set<DeviceId> unfit,
+            List<Long> fills,
+            Map<DeviceId, List<PgId>> replicas) {}
 
     private final ProcessId self;
     private final Supplier<ControlState> view;
     private final ReplicationNode groups;
     private final Clock clock;
+    private final Supplier<Set<DeviceId>> unfit;
 
     private final Map<PgId, Long> knownSizes = new HashMap<>();
     private long knownSinceNanos;
@@ -68,8 +72,16 @@ public final class DeviceBalancer {
     private final Map<Optional<DeviceClass>, List<DeviceId>> blocked = new HashMap<>();
     private volatile List<DeviceId> blockedDrains = List.of();
 
+    /**
+     * @param unfit the devices that must get no replicas
+     */
     public DeviceBalancer(
-            ProcessId self, Supplier<ControlState> view, ReplicationNode groups, Clock clock) {
+            ProcessId self,
+            Supplier<ControlState> view,
+            ReplicationNode groups,
+            Supplier<Set<DeviceId>> unfit,
+            Clock clock) {
+        this.unfit = unfit;
         this.self = self;
         this.view = view;
         this.groups = groups;
@@ -119,8 +131,13 @@ public final class DeviceBalancer {
         devices.keySet().removeIf(id -> isOfOtherClass.test(id) && !replicas.containsKey(id));
         Map<DeviceId, Space> spaces = new LinkedHashMap<>();
         devices.forEach((id, device) -> spaces.put(id, device.space()));
+        Set<DeviceId> excluded = unfit.get();
         List<Disk> disks =
-                disks(spaces, isOfOtherClass.or(node::isDraining), groups.latencies().slowness());
+                disks(
+                        spaces,
+                        isOfOtherClass.or(node::isDraining),
+                        excluded,
+                        groups.latencies().slowness());
         BalancePlan plan = new BalancePlan(disks, mayEvenOut(state, disks));
         List<DeviceId> sources = plan.sources().stream().map(disk -> disk.id).toList();
         if (sources.isEmpty()) {
@@ -128,7 +145,7 @@ public final class DeviceBalancer {
             return;
         }
         List<Long> fills = disks.stream().map(disk -> (long) (disk.fill() * FILL_STEPS)).toList();
-        Inputs inputs = new Inputs(sources, fills, replicas);
+        Inputs inputs = new Inputs(sources, excluded, fills, replicas);
         if (inputs.equals(futile.get(scope))) {
             return;
         }
@@ -137,7 +154,7 @@ public final class DeviceBalancer {
             knownSinceNanos = clock.nanos();
         }
         BalanceRound round = new BalanceRound(plan, devices, groups, clock, knownSizes);
-        round.run(inputs.replicas, () -> hasSameDevices(node));
+        round.run(inputs.replicas, () -> hasSameDevices(node) && excluded.containsAll(unfit.get()));
         blocked.put(
                 scope,
                 round.isComplete()
@@ -149,13 +166,19 @@ public final class DeviceBalancer {
         }
     }
 
-    /** A slow device gets no replicas. After the away time it is emptied like a draining one. */
+    /**
+     * A slow or unfit device gets no replicas. After the away time, a slow one is emptied like a
+     * draining one.
+     */
     static List<Disk> disks(
-            Map<DeviceId, Space> spaces, Predicate<DeviceId> isDraining, Slowness slowness) {
+            Map<DeviceId, Space> spaces,
+            Predicate<DeviceId> isDraining,
+            Set<DeviceId> unfit,
+            Slowness slowness) {
         List<Disk> disks = new ArrayList<>();
         spaces.forEach((id, space) -> {
             boolean isEmptied = isDraining.test(id) || slowness.overdue().contains(id);
-            if (isEmptied || !slowness.isSlow(id)) {
+            if (isEmptied || !(slowness.isSlow(id) || unfit.contains(id))) {
                 disks.add(
                         new Disk(
                                 id,

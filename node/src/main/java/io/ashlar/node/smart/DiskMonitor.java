@@ -2,24 +2,32 @@ package io.ashlar.node.smart;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.Reason;
 import io.ashlar.common.files.DurableFile;
 import io.ashlar.control.checks.DiskChecks;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.control.tasks.Task;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.configuration.SmartSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.type.TypeReference;
@@ -27,7 +35,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Knows the disks of this node's devices, and drains failing ones if it is configured to. It saves
- * their identities, because a dead disk must be found when it no longer answers. Thread-safe.
+ * their identities and verdicts, because a dead disk must be found when it no longer answers.
+ * Thread-safe.
  */
 public final class DiskMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
@@ -36,27 +45,63 @@ public final class DiskMonitor {
     /**
      * @param wasDrained whether a drain was started, so that one which the operator has ended stays
      *     ended
+     * @param isDraining whether this class has requested a drain that may not be over
      */
-    record Known(List<Schemas.Disk> disks, boolean wasDrained) {}
+    record Known(List<Schemas.Disk> disks, boolean wasDrained, @Nullable Boolean isDraining) {
+        static final Known NOTHING = new Known(List.of(), false, false);
+
+        boolean hasDrain() {
+            return Boolean.TRUE.equals(isDraining);
+        }
+
+        boolean hasProblem() {
+            return disks.stream().anyMatch(disk -> DiskMemory.severity(disk) > 0);
+        }
+    }
 
     private final Path file;
     private final Supplier<List<LocalDevice>> devices;
     private final SmartReports reports;
-    private final Predicate<DeviceId> drain;
+    private final boolean drainsFailing;
+    private final ControlAccess control;
+    private final FailingDiskDrain drain;
+
+    /** The last reason that was logged for each drain that waits. */
+    private final Map<DeviceId, String> obstacles = new HashMap<>();
+
     private volatile Map<UUID, Known> known;
 
-    /**
-     * @param drain starts the drain of a device, and returns whether it did
-     */
+    /** The working devices whose data, and not only whose index, is on a failing disk. */
+    private volatile Set<DeviceId> failing = Set.of();
+
     public DiskMonitor(
             SmartSettings settings,
             Path metadataDirectory,
             Supplier<List<LocalDevice>> devices,
-            Predicate<DeviceId> drain) {
+            NodeId self,
+            ControlAccess control) {
+        this(
+                new SmartReports(settings.directory()),
+                settings.drainsFailing(),
+                metadataDirectory,
+                devices,
+                self,
+                control);
+    }
+
+    DiskMonitor(
+            SmartReports reports,
+            boolean drainsFailing,
+            Path metadataDirectory,
+            Supplier<List<LocalDevice>> devices,
+            NodeId self,
+            ControlAccess control) {
         this.file = metadataDirectory.resolve("disks.json");
         this.devices = devices;
-        this.reports = new SmartReports(settings.directory());
-        this.drain = settings.drainsFailing() ? drain : _ -> false;
+        this.reports = reports;
+        this.drainsFailing = drainsFailing;
+        this.control = control;
+        this.drain = new FailingDiskDrain(self, control);
         this.known = load(file);
     }
 
@@ -77,18 +122,138 @@ public final class DiskMonitor {
     }
 
     public List<Schemas.Disk> disks(DeviceId device) {
-        Known found = known.get(device.value());
-        return found == null ? List.of() : found.disks();
+        return knownOf(device).disks();
     }
 
-    private void refresh() {
+    /** Whether new replicas should go to other devices, because this one is due to be drained. */
+    public boolean isAvoided(DeviceId device) {
+        return drainsFailing && failing.contains(device);
+    }
+
+    /** The devices to which no replicas may move. Empty unless an automatic drain is running. */
+    public Set<DeviceId> unfitForDrain() {
+        Map<UUID, Known> present = known;
+        return !drainsFailing || present.values().stream().noneMatch(Known::hasDrain)
+                ? Set.of()
+                : present.entrySet().stream()
+                        .filter(each -> each.getValue().hasProblem())
+                        .map(each -> new DeviceId(each.getKey()))
+                        .collect(Collectors.toSet());
+    }
+
+    private Known knownOf(DeviceId device) {
+        return known.getOrDefault(device.value(), Known.NOTHING);
+    }
+
+    void refresh() {
+        List<LocalDevice> all = devices.get();
         Map<UUID, Known> next = new TreeMap<>();
-        for (LocalDevice device : devices.get()) {
-            Known former = known.getOrDefault(device.id().value(), new Known(List.of(), false));
+        Set<DeviceId> nowFailing = new HashSet<>();
+        for (LocalDevice device : all) {
             // A failed disk may hang, or another one may be mounted in its place.
-            boolean works = device.device().filter(open -> open.failure().isEmpty()).isPresent();
-            next.put(device.id().value(), works ? examine(device, former) : former);
+            next.put(
+                    device.id().value(),
+                    works(device) ? examine(device, nowFailing) : knownOf(device.id()));
         }
+        failing = nowFailing;
+        save(next);
+        if (all.stream().anyMatch(this::isDue)
+                || known.values().stream().anyMatch(Known::hasDrain)) {
+            try {
+                advanceDrains(all);
+            } catch (ControlException e) {
+                LOG.debug("the drains of failing disks wait for a leader", e);
+            }
+        }
+    }
+
+    private static boolean works(LocalDevice device) {
+        return device.device().filter(open -> open.failure().isEmpty()).isPresent();
+    }
+
+    private Known examine(LocalDevice device, Set<DeviceId> nowFailing) {
+        Known former = knownOf(device.id());
+        List<Reading> data = read(device.directory());
+        Map<String, Reading> byName = new LinkedHashMap<>();
+        data.forEach(each -> byName.put(each.disk().name(), each));
+        Set<String> dataDisks = Set.copyOf(byName.keySet());
+        device.indexDirectory()
+                .ifPresent(index ->
+                        read(index).forEach(each -> byName.putIfAbsent(each.disk().name(), each)));
+        List<Schemas.Disk> disks =
+                DiskMemory.update(
+                        former.disks(), List.copyOf(byName.values()), control.env().now());
+        if (disks.stream()
+                .anyMatch(disk ->
+                        disk.status().equals(DiskChecks.FAILING)
+                                && dataDisks.contains(disk.name()))) {
+            nowFailing.add(device.id());
+        }
+        return new Known(disks, former.wasDrained(), former.hasDrain());
+    }
+
+    private List<Reading> read(Path directory) {
+        try {
+            return reports.of(directory);
+        } catch (IOException e) {
+            LOG.debug("the disks of {} are unknown", directory, e);
+            return List.of();
+        }
+    }
+
+    private boolean isDue(LocalDevice device) {
+        return isAvoided(device.id()) && !knownOf(device.id()).wasDrained();
+    }
+
+    private void advanceDrains(List<LocalDevice> all) {
+        if (!control.isInTouch()) {
+            return;
+        }
+        ControlState state = control.current();
+        for (LocalDevice device : all) {
+            noteProgress(state, device.id());
+        }
+        List<LocalDevice> healthy =
+                all.stream()
+                        .filter(each -> works(each) && !knownOf(each.id()).hasProblem())
+                        .toList();
+        for (LocalDevice device : all.stream().filter(this::isDue).toList()) {
+            DeviceId id = device.id();
+            Optional<String> obstacle = drain.obstacle(state, device, healthy);
+            if (obstacle.isEmpty()) {
+                // Saved first, so that the drain never runs without its limit to healthy disks.
+                save(id, false, true);
+                state = drain.start(id);
+                noteProgress(state, id);
+                if (knownOf(id).wasDrained()) {
+                    LOG.warn("draining device {}, because its disk predicts its failure", id);
+                }
+            } else if (!obstacle.get().equals(obstacles.put(id, obstacle.get()))) {
+                LOG.warn(
+                        "the disk of device {} predicts its failure, but its drain waits: {}",
+                        id,
+                        obstacle.get());
+            }
+        }
+    }
+
+    private void noteProgress(ControlState state, DeviceId device) {
+        Known former = knownOf(device);
+        if (former.hasDrain() || isAvoided(device)) {
+            save(
+                    device,
+                    former.wasDrained() || drain.isDraining(state, device),
+                    former.hasDrain() && FailingDiskDrain.unfinished(state).contains(device));
+        }
+    }
+
+    private void save(DeviceId device, boolean wasDrained, boolean isDraining) {
+        Map<UUID, Known> next = new TreeMap<>(known);
+        next.put(device.value(), new Known(disks(device), wasDrained, isDraining));
+        save(next);
+    }
+
+    private void save(Map<UUID, Known> next) {
         if (!next.equals(known) && !next.isEmpty()) {
             known = next;
             try {
@@ -97,26 +262,6 @@ public final class DiskMonitor {
             } catch (IOException e) {
                 LOG.warn("cannot save the identities of the disks in {}: {}", file, Reason.of(e));
             }
-        }
-    }
-
-    private Known examine(LocalDevice device, Known former) {
-        try {
-            List<Schemas.Disk> data = reports.of(device.directory());
-            Set<Schemas.Disk> all = new LinkedHashSet<>(data);
-            if (device.indexDirectory().isPresent()) {
-                all.addAll(reports.of(device.indexDirectory().get()));
-            }
-            boolean isFailing =
-                    data.stream().anyMatch(disk -> disk.status().equals(DiskChecks.FAILING));
-            boolean drains = isFailing && !former.wasDrained() && drain.test(device.id());
-            if (drains) {
-                LOG.warn("draining device {}, because its disk predicts its failure", device.id());
-            }
-            return new Known(List.copyOf(all), former.wasDrained() || drains);
-        } catch (IOException e) {
-            LOG.debug("the disks of {} are unknown", device.directory(), e);
-            return former;
         }
     }
 }

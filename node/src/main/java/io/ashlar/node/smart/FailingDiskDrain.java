@@ -1,27 +1,94 @@
 package io.ashlar.node.smart;
 
+import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.LocalDevice;
 import io.ashlar.metadata.cluster.ClusterCommand;
-import java.util.function.Predicate;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.state.ControlState;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Starts the drain of a device of this node. It is refused for the node's last device, and without
- * a Raft leader.
+ * Starts the drains of this node's failing devices: one at a time in the cluster, and only if the
+ * node's healthy devices have room. Methods that ask the Raft leader throw {@link ControlException}
+ * without one.
  */
-public record FailingDiskDrain(NodeId node, ControlAccess control) implements Predicate<DeviceId> {
-    @Override
-    public boolean test(DeviceId device) {
-        var command = new ClusterCommand.DrainDevice(node, device, true);
-        try {
-            control.check(
-                    command); // so that a refusal is not appended to the Raft log again and again
-            control.submitPlain(command);
-            return true;
-        } catch (ControlException _) {
-            return false;
+record FailingDiskDrain(NodeId self, ControlAccess control) {
+    /** The part of a device that a drain leaves free. */
+    private static final double HEADROOM = 0.05;
+
+    boolean isDraining(ControlState state, DeviceId device) {
+        NodeRecord node = state.nodes().get(self);
+        return node != null && node.devices().contains(device) && node.isDraining(device);
+    }
+
+    /** The cluster's draining devices that still have replicas or fragments. */
+    static Set<DeviceId> unfinished(ControlState state) {
+        Set<DeviceId> holders = new HashSet<>();
+        state.placementGroups()
+                .values()
+                .forEach(group ->
+                        group.members().values().forEach(member -> holders.add(member.device())));
+        state.pools().values().forEach(pool -> holders.addAll(pool.coding().holders().keySet()));
+        return state.nodes().values().stream()
+                .flatMap(node -> node.devices().stream().filter(node::isDraining))
+                .filter(holders::contains)
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Why a device's drain must wait.
+     *
+     * @param healthy this node's working devices whose disks have no known problem
+     */
+    Optional<String> obstacle(ControlState state, LocalDevice device, List<LocalDevice> healthy) {
+        NodeRecord node = state.nodes().get(self);
+        if (node == null || !node.devices().contains(device.id())) {
+            return Optional.of("it is not registered");
         }
+        long roomBytes =
+                healthy.stream()
+                        .filter(other -> isTarget(node, other.id(), device.id()))
+                        .flatMap(other -> other.device().stream())
+                        .map(ChunkDevice::space)
+                        .mapToLong(space ->
+                                Math.max(
+                                        0,
+                                        space.availableBytes()
+                                                - (long) (HEADROOM * space.capacityBytes())))
+                        .sum();
+        if (roomBytes <= device.device().orElseThrow().space().usedBytes()) {
+            return Optional.of("this node's healthy disks of its class have no room for its data");
+        }
+        return unfinished(state).isEmpty()
+                ? Optional.empty()
+                : Optional.of("another device of the cluster is draining");
+    }
+
+    private static boolean isTarget(NodeRecord node, DeviceId other, DeviceId source) {
+        return node.devices().contains(other)
+                && !node.isDraining(other)
+                && node.classOf(other).equals(node.classOf(source));
+    }
+
+    /**
+     * Starts a drain. Of two nodes that do so together, at least one sees the other's drain, and
+     * withdraws its own.
+     *
+     * @return the state afterwards
+     */
+    ControlState start(DeviceId device) {
+        control.submitPlain(new ClusterCommand.DrainDevice(self, device, true));
+        if (!Set.of(device).containsAll(unfinished(control.current()))) {
+            control.submitPlain(new ClusterCommand.DrainDevice(self, device, false));
+        }
+        return control.current();
     }
 }

@@ -1,30 +1,41 @@
 package io.ashlar.node.smart;
 
-import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.BlockDevices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The reports that {@code collect-smart} has written, one for each disk. */
-record SmartReports(Path directory) {
-    /** The disks of a directory. Empty if its file system has no block device. */
-    List<Schemas.Disk> of(Path dataDirectory) throws IOException {
+record SmartReports(Path directory, DiskFinder finder) {
+    /** Finds the sysfs directories of the disks that a directory is on. */
+    interface DiskFinder {
+        Collection<Path> disksOf(Path dataDirectory) throws IOException;
+    }
+
+    SmartReports(Path directory) {
+        this(directory, SmartReports::inSysfs);
+    }
+
+    private static Collection<Path> inSysfs(Path dataDirectory) throws IOException {
         Path device = BlockDevices.of(dataDirectory);
-        return Files.exists(device)
-                ? BlockDevices.disksOf(device).stream().map(this::read).toList()
-                : List.of();
+        return Files.exists(device) ? BlockDevices.disksOf(device) : List.of();
+    }
+
+    /** The disks of a directory. Empty if its file system has no block device. */
+    List<Reading> of(Path dataDirectory) throws IOException {
+        return finder.disksOf(dataDirectory).stream().map(this::read).toList();
     }
 
     /**
      * @param disk its directory in sysfs
      */
-    Schemas.Disk read(Path disk) {
+    Reading read(Path disk) {
         String name = String.valueOf(disk.getFileName());
         Path file = directory.resolve(name + ".json");
         try {
@@ -35,14 +46,13 @@ record SmartReports(Path directory) {
                     && !Files.readString(sequence)
                             .strip()
                             .equals(collected.path("diskseq").asString(""))) {
-                return SmartReport.unknown(name, "no report since the disk was attached");
+                return Reading.none(name, "no report since the disk was attached");
             }
             return SmartReport.read(name, collected, Files.getLastModifiedTime(file).toInstant());
         } catch (NoSuchFileException _) {
-            return SmartReport.unknown(
-                    name, "no report; needs smartmontools and ashlar-smart.timer");
+            return Reading.none(name, "no report; needs smartmontools and ashlar-smart.timer");
         } catch (IOException | JacksonException _) {
-            return SmartReport.unknown(name, file + " is unreadable");
+            return Reading.none(name, file + " is unreadable");
         }
     }
 }

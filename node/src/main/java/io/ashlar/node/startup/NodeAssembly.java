@@ -83,7 +83,6 @@ import io.ashlar.node.services.SocketBuffers;
 import io.ashlar.node.services.StallDetector;
 import io.ashlar.node.services.StallWatchdog;
 import io.ashlar.node.smart.DiskMonitor;
-import io.ashlar.node.smart.FailingDiskDrain;
 import io.ashlar.node.warmup.WarmUp;
 import io.ashlar.nvme.NvmeTarget;
 import io.ashlar.replication.EncodedSpace;
@@ -397,7 +396,17 @@ public final class NodeAssembly implements AutoCloseable {
                         .task());
 
         startBackups(self, metadata, repositories, groups, volumes, controlShard);
-        DeviceBalancer balancer = new DeviceBalancer(self, metadata::state, groups, clock);
+        var disks =
+                new DiskMonitor(
+                        configuration.smart(),
+                        configuration.metadataDirectory(),
+                        devices::all,
+                        self.node(),
+                        new ControlAccess(metadata, env));
+        run(disks.task());
+        groups.avoidDevices(disks::isAvoided);
+        DeviceBalancer balancer =
+                new DeviceBalancer(self, metadata::state, groups, disks::unfitForDrain, clock);
         run(balancer.task());
         health.add(() -> new LocalChecks(self.node()).deviceDrains(balancer.blockedDrains()));
 
@@ -413,13 +422,6 @@ public final class NodeAssembly implements AutoCloseable {
         UsageRecorder usage =
                 new UsageRecorder(configuration.metadataDirectory(), devices::working, env::millis);
         run(usage.task());
-        var disks =
-                new DiskMonitor(
-                        configuration.smart(),
-                        configuration.metadataDirectory(),
-                        devices::all,
-                        new FailingDiskDrain(self.node(), new ControlAccess(metadata, env)));
-        run(disks.task());
         RebuildMeter rebuilds =
                 new RebuildMeter(
                         self.node(),

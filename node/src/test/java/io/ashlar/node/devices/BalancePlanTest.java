@@ -54,6 +54,7 @@ class BalancePlanTest {
                         DeviceBalancer.disks(
                                 spaces,
                                 _ -> false,
+                                Set.of(),
                                 new Slowness(verdicts, Set.of(), DeviceHangs.NONE)))
                 .extracting(disk -> disk.id)
                 .containsExactly(fast);
@@ -62,12 +63,29 @@ class BalancePlanTest {
                                         DeviceBalancer.disks(
                                                 spaces,
                                                 _ -> false,
+                                                Set.of(),
                                                 new Slowness(
                                                         verdicts, Set.of(slow), DeviceHangs.NONE)),
                                         true)
                                 .sources())
                 .extracting(disk -> disk.id)
                 .containsExactly(slow);
+    }
+
+    @Test
+    void anUnfitDeviceGetsNothingButCanBeDrained() {
+        DeviceId drained = new DeviceId(new UUID(0, 1));
+        DeviceId worn = new DeviceId(new UUID(0, 2));
+        Space space = new Space(GIB, GIB, 0, 0, true, new Space.FileSystem(0, GIB));
+
+        assertThat(
+                        DeviceBalancer.disks(
+                                Map.of(drained, space, worn, space),
+                                drained::equals,
+                                Set.of(drained, worn),
+                                Slowness.NONE))
+                .extracting(disk -> disk.id)
+                .containsExactly(drained);
     }
 
     /** Runs rounds until one has no move, and returns the bytes moved. */

@@ -35,7 +35,7 @@ class SmartReportTest {
         Files.writeString(directory.resolve("sdx.json"), text);
         Path disk = Files.createDirectories(directory.resolve("sdx"));
         Files.writeString(disk.resolve("diskseq"), sequence + "\n");
-        return new SmartReports(directory).read(disk);
+        return new SmartReports(directory).read(disk).disk();
     }
 
     @ParameterizedTest

@@ -49,6 +49,11 @@ public final class LocalDevices {
         devices.add(device);
     }
 
+    /** See {@link DevicePlacement#avoid}. */
+    public void avoid(Predicate<DeviceId> isFailing) {
+        placement.avoid(isFailing);
+    }
+
     /** A live view of all devices, including failed ones. */
     public List<ChunkDevice> all() {
         return Collections.unmodifiableList(devices);

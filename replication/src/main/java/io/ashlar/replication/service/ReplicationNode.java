@@ -77,6 +77,7 @@ import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -286,6 +287,11 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
     /** The working devices as the groups see them, each with its own chunks after a split. */
     public List<ChunkDevice> devices() {
         return devices.working();
+    }
+
+    /** Places new replicas on other devices than these, if possible. */
+    public void avoidDevices(Predicate<DeviceId> isFailing) {
+        devices.avoid(isFailing);
     }
 
     /** Whether a working device is deleting a replica chunk by chunk, which takes a while. */

@@ -9,6 +9,7 @@ import io.ashlar.systemtests.cluster.FailingDisk;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +22,10 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -38,9 +42,21 @@ final class DiskDiagnosisIT {
     private static final Path TARGET = Path.of(System.getProperty("ashlar.target"));
 
     @TempDir private static Path reports;
+
+    @TempDir(factory = InMemory.class)
+    private static Path otherDisk;
+
     private static DevCluster cluster;
     private static FailingDisk disk;
     private static int lun;
+
+    static final class InMemory implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext extension)
+                throws IOException {
+            return Files.createTempDirectory(Path.of("/dev/shm"), "ashlar-disk");
+        }
+    }
 
     @BeforeAll
     static void start() throws Exception {
@@ -153,14 +169,34 @@ final class DiskDiagnosisIT {
                                                         ? Files.readString(sequence).strip()
                                                         : ""));
         Files.writeString(reports.resolve(name + ".json"), report);
+        for (int i = 0; i < 2; i++) {
+            cluster.ashlar(
+                            1,
+                            "device",
+                            "set",
+                            "2",
+                            device(i).path("id").asString(),
+                            "--class",
+                            "ssd")
+                    .orThrow();
+        }
+        Path second = Path.of(device(1).path("directory").asString());
         cluster.stopNode(NODE);
+        // A drain needs a device on another disk.
+        Path moved = otherDisk.resolve("data");
+        assertThat(
+                        new ProcessBuilder("mv", second.toString(), moved.toString())
+                                .inheritIO()
+                                .start()
+                                .waitFor())
+                .isZero();
+        Files.createSymbolicLink(second, moved);
         // The development cluster appends this file to the configuration of a node that it starts.
         Files.writeString(
                 cluster.directory().resolve("transport.yaml"),
                 "smart: {directory: '%s', drainFailing: true}\n".formatted(reports));
         cluster.startNode(NODE);
 
-        // Both devices are on that disk, and the last one cannot drain.
         Waiting.until(
                 "it is drained",
                 TIMEOUT,

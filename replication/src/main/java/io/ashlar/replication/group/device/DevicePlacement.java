@@ -46,6 +46,7 @@ public final class DevicePlacement {
     private final Opener opener;
     private final Predicate<DeviceId> isSlow;
     private final List<ChunkDevice> devices = new CopyOnWriteArrayList<>();
+    private volatile Predicate<DeviceId> isFailing = _ -> false;
 
     /** Never maps to an empty list. The lists are immutable. */
     private final Map<PgId, List<ChunkDevice>> holders = new ConcurrentHashMap<>();
@@ -56,6 +57,11 @@ public final class DevicePlacement {
         this.isSlow = isSlow;
         this.opener = opener;
         this.self = self;
+    }
+
+    /** Makes the devices that are expected to fail a late choice for new replicas. */
+    public void avoid(Predicate<DeviceId> failing) {
+        isFailing = failing;
     }
 
     /** Adds a device with the groups that it has data of. Blocking. */
@@ -198,6 +204,7 @@ public final class DevicePlacement {
                                 .thenComparing(load -> !load.device().space().hasHeadroom())
                                 .thenComparing(load -> isSlow.test(load.device().id()))
                                 .thenComparing(Load::isDraining)
+                                .thenComparing(load -> isFailing.test(load.device().id()))
                                 .thenComparingDouble(Load::groupsPerByte))
                 .map(Load::device);
     }

@@ -1,0 +1,36 @@
+package io.ashlar.node.smart;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.control.checks.DiskChecks;
+
+/** What one report says of a disk. */
+record Reading(Schemas.Disk disk, Extent extent) {
+    enum Extent {
+        /** There is no report, or it has no result of the disk's health check. */
+        NONE,
+        /** Some of smartctl's commands have failed. */
+        PARTIAL,
+        COMPLETE
+    }
+
+    static Reading none(String name, String reason) {
+        return new Reading(
+                new Schemas.Disk(
+                        name,
+                        DiskChecks.UNKNOWN,
+                        reason,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null),
+                Extent.NONE);
+    }
+}

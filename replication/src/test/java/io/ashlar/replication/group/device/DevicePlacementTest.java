@@ -1,0 +1,55 @@
+package io.ashlar.replication.group.device;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.Space;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.metadata.state.ControlState;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Protects new replicas from a disk that is expected to fail. */
+class DevicePlacementTest {
+    private static final long GIB = 1L << 30;
+
+    private static ChunkDevice device(DeviceId id, long bytes, boolean isWritable) {
+        Space space = new Space(bytes, bytes, 0, 0, isWritable, new Space.FileSystem(0, bytes));
+        return (ChunkDevice)
+                Proxy.newProxyInstance(
+                        ChunkDevice.class.getClassLoader(),
+                        new Class<?>[] {ChunkDevice.class},
+                        (_, method, _) ->
+                                switch (method.getName()) {
+                                    case "id" -> id;
+                                    case "space" -> space;
+                                    case "hashCode" -> id.hashCode();
+                                    case "groups" -> Set.of();
+                                    default -> Optional.empty();
+                                });
+    }
+
+    @Test
+    void aFailingDeviceIsChosenOnlyIfTheOthersAreFull() {
+        DeviceId failing = new DeviceId(new UUID(0, 1));
+        DeviceId healthy = new DeviceId(new UUID(0, 2));
+        for (boolean hasRoom : List.of(true, false)) {
+            var placement = new DevicePlacement(new NodeId(1), (_, _, _) -> true, _ -> false);
+            placement.add(device(failing, 2 * GIB, true));
+            placement.add(device(healthy, GIB, hasRoom));
+            placement.avoid(failing::equals);
+
+            assertThat(
+                            placement
+                                    .choose(new PgId(1, 0), null, ControlState.initial())
+                                    .map(ChunkDevice::id))
+                    .contains(hasRoom ? healthy : failing);
+        }
+    }
+}
