@@ -124,7 +124,7 @@ public final class StatisticsOperations {
                 totals.of(IoKind.READ),
                 totals.of(IoKind.WRITE),
                 totals.of(IoKind.OTHER),
-                owner != null && owner.hasInterval() ? null : true);
+                (owner != null && owner.hasInterval()) ? null : true);
     }
 
     private SortedMap<NodeId, Counted> measure(int seconds) {
