@@ -1,6 +1,7 @@
 package io.ashlar.backup.store;
 
 import io.ashlar.common.crypt.TrustedCas;
+import io.ashlar.common.net.Proxies;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -105,6 +106,9 @@ final class S3Clients {
                     https.setSSLSocketFactory(tls);
                 }
                 return connection;
+            } catch (Proxies.InvalidVariable e) {
+                throw StorageException.unavailable(
+                        String.valueOf(e.getMessage()), Proxies.InvalidVariable.REMEDY);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

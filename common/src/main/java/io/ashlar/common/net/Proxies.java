@@ -1,4 +1,4 @@
-package io.ashlar.backup.store;
+package io.ashlar.common.net;
 
 import java.io.IOException;
 import java.math.BigInteger;
@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Opens connections through the proxy that {@code https_proxy} or {@code http_proxy} names. */
-final class Proxies {
+public final class Proxies {
     private static final int DEFAULT_PORT = 80;
 
     /** The JDK reuses a connection only with the same authenticator. */
@@ -31,11 +31,25 @@ final class Proxies {
 
     private final Map<String, String> environment;
 
-    Proxies(Map<String, String> environment) {
+    public Proxies(Map<String, String> environment) {
         this.environment = environment;
     }
 
-    HttpURLConnection open(URI target) throws IOException {
+    /** The proxy's variable is not a valid URL. */
+    public static final class InvalidVariable extends IOException {
+        public static final String REMEDY = "set it to http://[USER:PASSWORD@]HOST:PORT";
+
+        InvalidVariable(String name) {
+            super("the variable " + name + " is invalid");
+        }
+    }
+
+    /** Whether connections to the target go through a proxy. */
+    public boolean applyTo(URI target) {
+        return !variable(target.getScheme() + "_proxy").isEmpty() && !isExcluded(target);
+    }
+
+    public HttpURLConnection open(URI target) throws IOException {
         String name = target.getScheme() + "_proxy";
         String value = variable(name);
         if (value.isEmpty()) {
@@ -64,7 +78,7 @@ final class Proxies {
     }
 
     /** The message leaves out the value, which may have a password. */
-    private static URI parse(String name, String value) {
+    private static URI parse(String name, String value) throws InvalidVariable {
         try {
             URI proxy = new URI(value.contains("://") ? value : "http://" + value);
             if ("http".equals(proxy.getScheme())
@@ -75,9 +89,7 @@ final class Proxies {
         } catch (URISyntaxException _) {
             // Reported below.
         }
-        throw StorageException.unavailable(
-                "the variable " + name + " is invalid",
-                "set it to http://[USER:PASSWORD@]HOST:PORT");
+        throw new InvalidVariable(name);
     }
 
     /**
