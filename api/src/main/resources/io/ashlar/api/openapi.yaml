@@ -132,7 +132,8 @@ paths:
       tags: [cluster]
       summary: Send changes in health to e-mail addresses or a webhook.
       description: >-
-        The settings are encrypted with the cluster key. Needs format version 3.
+        The settings are encrypted with the cluster key. Needs format version 3, or 4 for Teams, Discord, heartbeats
+        and OAuth.
       x-ashlar-audit: set notification channel {channel}
       x-ashlar-role: admin
       x-ashlar-verbs: [notify set]
@@ -1120,6 +1121,16 @@ paths:
       x-ashlar-verbs: [top]
       responses:
         '200': {description: The slowest first, content: {application/json: {schema: {$ref: '#/components/schemas/SlowCommands'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/local/quorum:
+    get:
+      operationId: showLocalQuorum
+      tags: [cluster]
+      summary: When this node last had no leader, and which channels were told. For use by other nodes.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The report, content: {application/json: {schema: {$ref: '#/components/schemas/QuorumReport'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/local/slowest:
     get:
@@ -3281,6 +3292,8 @@ components:
         subsystemNqn: {type: [string, 'null'], description: Name of the NVMe subsystem; absent if no node has an NVMe portal}
         highestNodeId: {type: [integer, 'null'], description: Includes removed nodes; a new node takes a higher id}
         failoverTimers: {type: [string, 'null'], description: 'Those that the responding node uses now: `fast` or `standard`'}
+        healthStatus: {type: [string, 'null'], description: 'The status of `GET /v1/health`, whereas `health` is about I/O only; absent for the token of a project'}
+        healthCodes: {type: [array, 'null'], items: {type: string}, description: 'Of the conditions that need attention, without those that follow from another'}
     Copying:
       type: object
       description: The remaining work of rebuilds, drains and rebalances. Sizes are estimates.
@@ -3503,6 +3516,7 @@ components:
         effect: {type: string}
         remedy: {type: string}
         mutedUntil: {type: [string, 'null'], format: date-time}
+        cause: {type: [string, 'null'], description: 'The code and subject of the condition that it follows from, for example `NODE_DOWN node/2`'}
     Mute:
       type: object
       required: [code, until]
@@ -4977,6 +4991,26 @@ components:
         passwordSecret: {type: [string, 'null']}
         noTls: {type: [boolean, 'null'], description: For an SMTP relay without STARTTLS}
         caCertificates: {type: [string, 'null'], description: 'In PEM format; the CAs that each node trusts if absent'}
+        kind: {type: [string, 'null'], description: 'Of a webhook: `json`, `slack`, `teams`, `discord`, or `heartbeat` for a GET every minute'}
+        oauthTokenUrl: {type: [string, 'null'], description: Log in to the SMTP server with a token from this endpoint}
+        oauthClientId: {type: [string, 'null']}
+        oauthClientSecret: {type: [string, 'null']}
+        oauthScope: {type: [string, 'null'], description: That of Microsoft 365 if absent}
+    QuorumReport:
+      type: object
+      required: [notices]
+      properties:
+        lostMillis: {type: [integer, 'null'], format: int64, description: 'The start of its latest minute or more without a leader, since 1970'}
+        regainedMillis: {type: [integer, 'null'], format: int64, description: 'The end of that period, or the present if it lasts'}
+        notices: {type: array, items: {$ref: '#/components/schemas/QuorumNotice'}, description: Those that the control state does not have yet}
+    QuorumNotice:
+      type: object
+      required: [channel, subject, message, sentMillis]
+      properties:
+        channel: {type: string}
+        subject: {type: string}
+        message: {type: string}
+        sentMillis: {type: integer, format: int64}
     Priority:
       type: object
       additionalProperties: false

@@ -3,12 +3,14 @@ package io.ashlar.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ashlar.api.ClientJson;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.commands.ApiBatch;
 import io.ashlar.cli.commands.TopCommand;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Progress;
+import io.ashlar.cli.text.StatusText;
 import io.ashlar.cli.text.Terminal;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -250,6 +252,18 @@ class CommandLineTest {
                 .contains("job       7: rebalance, paused, 3 of 9 groups")
                 .contains("1     up, leads  no     rack-1  0       127.0.0.1:3260  22")
                 .contains("demo    1 GiB  healthy  node 2  default  256     any host, LUN 1");
+    }
+
+    /** Protects the first look from saying "healthy" while a health check warns. */
+    @Test
+    void statusHasTheVerdictOfTheHealthChecks() {
+        String json =
+                STATUS.replace("DEGRADED", "HEALTHY")
+                        .replaceFirst(
+                                "\\{",
+                                "{\"healthStatus\": \"WARNING\", \"healthCodes\": [\"NODE_DOWN\"],");
+        assertThat(StatusText.status(ClientJson.MAPPER.readValue(json, Schemas.Status.class)))
+                .contains("health    warning: NODE_DOWN\n");
     }
 
     /** Protects cluster keys: files are made for their owner only, and never shown. */

@@ -58,6 +58,7 @@ import io.ashlar.control.mirrors.PeerClients;
 import io.ashlar.control.mirrors.PeerOperations;
 import io.ashlar.control.mirrors.PointReader;
 import io.ashlar.control.notify.ChannelOperations;
+import io.ashlar.control.notify.Courier;
 import io.ashlar.control.notify.Notifier;
 import io.ashlar.control.projects.ProjectOperations;
 import io.ashlar.control.protection.ProtectionOperations;
@@ -231,7 +232,8 @@ public final class Operations {
         sampler = new Sampler(control, local, statistics::askBriefly, cluster::answers);
         protection = new ProtectionOperations(control);
         eventRecorder = new EventRecorder(control, cluster);
-        channels = new ChannelOperations(control, local, keys);
-        notifier = new Notifier(control, cluster, local);
+        var courier = new Courier(env.clock(), () -> local.keys().keys(), System.getenv());
+        channels = new ChannelOperations(control, keys, courier);
+        notifier = new Notifier(control, cluster, local, peers, courier);
     }
 }

@@ -10,6 +10,7 @@ import io.ashlar.cli.text.Table;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,6 +22,61 @@ import tools.jackson.databind.JsonNode;
 @Command(name = "notify", description = "Send changes in health to e-mail addresses and webhooks.")
 public final class NotifyCommand {
     private static final String PATH = "/v1/channels";
+
+    /** The kinds of webhooks other than JSON. */
+    static final class Kind {
+        @Option(names = "--slack", description = "The webhook takes messages in Slack's form.")
+        boolean isSlack;
+
+        @Option(
+                names = "--teams",
+                description = "It is a webhook of a workflow in Microsoft Teams.")
+        boolean isTeams;
+
+        @Option(names = "--discord", description = "It is a webhook of Discord.")
+        boolean isDiscord;
+
+        @Option(
+                names = "--heartbeat",
+                description = "Send no messages, and request the URL every minute.")
+        boolean isHeartbeat;
+
+        /** Slack has a field of its own, which older nodes know. */
+        @Nullable String name(Connection connection) {
+            if (Stream.of(isSlack, isTeams, isDiscord, isHeartbeat).filter(is -> is).count() > 1) {
+                throw connection.usage(
+                        "give only one of --slack, --teams, --discord and --heartbeat");
+            }
+            return isTeams ? "teams" : isDiscord ? "discord" : isHeartbeat ? "heartbeat" : null;
+        }
+    }
+
+    /** A login at the SMTP server by OAuth's client credentials. */
+    static final class OauthLogin {
+        @Option(
+                names = "--oauth-token-url",
+                paramLabel = "URL",
+                description = "Log in to the SMTP server with a token from this endpoint.")
+        @Nullable String tokenUrl;
+
+        @Option(
+                names = "--oauth-client-id",
+                paramLabel = "ID",
+                description = "The application that asks for the token.")
+        @Nullable String clientId;
+
+        @Option(
+                names = "--oauth-secret-file",
+                paramLabel = "FILE",
+                description = "Holds its client secret; - for standard input.")
+        @Nullable String secretFile;
+
+        @Option(
+                names = "--oauth-scope",
+                paramLabel = "SCOPE",
+                description = "The token's scope; default: that of Microsoft 365.")
+        @Nullable String scope;
+    }
 
     @Command(name = "set", description = "Create a channel, or replace its settings.")
     void set(
@@ -52,8 +108,8 @@ public final class NotifyCommand {
                     @Nullable String passwordFile,
             @Option(names = "--no-tls", description = "For an SMTP relay without STARTTLS.")
                     boolean noTls,
-            @Option(names = "--slack", description = "The webhook takes messages in Slack's form.")
-                    boolean slack,
+            @Mixin Kind kind,
+            @Mixin OauthLogin oauth,
             @Option(
                             names = "--ca-file",
                             paramLabel = "FILE",
@@ -63,13 +119,18 @@ public final class NotifyCommand {
         var request =
                 new Schemas.SetChannel(
                         url.equals("-") ? SecretFile.text(url) : url,
-                        slack,
+                        kind.isSlack,
                         from,
                         to,
                         user,
                         passwordFile == null ? null : SecretFile.text(passwordFile),
                         noTls,
-                        caFile == null ? null : TextFile.read(caFile));
+                        caFile == null ? null : TextFile.read(caFile),
+                        kind.name(connection),
+                        oauth.tokenUrl,
+                        oauth.clientId,
+                        oauth.secretFile == null ? null : SecretFile.text(oauth.secretFile),
+                        oauth.scope);
         connection.print(
                 connection.client().change("PUT", path(name), request),
                 () ->

@@ -23,7 +23,10 @@ public final class HealthText {
         if (survived != null) {
             survived.forEach((pool, count) -> text.append(failures(pool, count)));
         }
-        report.conditions().forEach(condition -> text.append('\n').append(condition(condition)));
+        report.conditions()
+                .forEach(each ->
+                        text.append(
+                                each.cause() == null ? "\n" + condition(each) : consequence(each)));
         if (!report.mutes().isEmpty()) {
             text.append('\n');
             report.mutes().forEach(mute -> text.append(mute(mute)));
@@ -36,6 +39,18 @@ public final class HealthText {
                 ? "pool %s has unavailable data\n".formatted(pool)
                 : "pool %s survives %s more %s\n"
                         .formatted(pool, count, count == 1 ? "failure" : "failures");
+    }
+
+    /** It follows its cause. */
+    private static String consequence(Condition condition) {
+        return "  result  %s %s  %s%s\n          %s\n          %s\n"
+                .formatted(
+                        condition.severity(),
+                        condition.code(),
+                        condition.subject(),
+                        condition.mutedUntil() == null ? "" : "  (muted)",
+                        condition.message(),
+                        condition.remedy());
     }
 
     private static String condition(Condition condition) {

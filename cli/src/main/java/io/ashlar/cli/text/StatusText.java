@@ -23,7 +23,7 @@ public final class StatusText {
         Schemas.Groups groups = status.placementGroups();
         StringBuilder text = new StringBuilder();
         text.append("cluster   ").append(status.cluster()).append('\n');
-        text.append("health    ").append(word(status.health()));
+        text.append("health    ").append(health(status));
         if (!status.inTouch()) {
             text.append(" (node ")
                     .append(status.respondent())
@@ -68,7 +68,9 @@ public final class StatusText {
         text.append(UpgradeText.summary(status));
         status.warnings()
                 .forEach(warning -> text.append("WARNING   ").append(warning).append('\n'));
-        if (status.health() != Schemas.Health.HEALTHY || !status.warnings().isEmpty()) {
+        if (status.health() != Schemas.Health.HEALTHY
+                || !status.warnings().isEmpty()
+                || !codes(status).isEmpty()) {
             text.append("          'ashlar health' explains the effects and remedies\n");
         }
         if (status.jobs() != null) {
@@ -86,6 +88,23 @@ public final class StatusText {
             text.append('\n').append(atAGlance(status.volumes()));
         }
         return text.toString();
+    }
+
+    /**
+     * The state of I/O unless it is healthy, and the verdict of the health checks unless it is OK.
+     */
+    private static String health(Schemas.Status status) {
+        if (codes(status).isEmpty()) {
+            return word(status.health());
+        }
+        return (status.health() == Schemas.Health.HEALTHY ? "" : word(status.health()) + ", ")
+                + String.valueOf(status.healthStatus()).toLowerCase(Locale.ROOT)
+                + ": "
+                + String.join(", ", codes(status));
+    }
+
+    private static List<String> codes(Schemas.Status status) {
+        return Objects.requireNonNullElse(status.healthCodes(), List.of());
     }
 
     private static String copying(Schemas.@Nullable Copying copying) {
@@ -161,7 +180,7 @@ public final class StatusText {
         return String.format(
                 Locale.ROOT,
                 "%s | nodes: %s | groups: %d healthy, %d degraded, %d unavailable | %s used",
-                word(status.health()),
+                health(status),
                 nodes,
                 groups.healthy(),
                 groups.degraded(),

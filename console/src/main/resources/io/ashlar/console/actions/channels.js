@@ -2,7 +2,7 @@
 
 /** @import { Channel, SetChannel } from "contract" */
 /** @import { Values } from "../components/form.js" */
-import { authoritiesField, checkboxField, sideBySide, textField } from "../components/fields.js";
+import { authoritiesField, checkboxField, selectField, sideBySide, textField } from "../components/fields.js";
 import { openConfirmation, openForm, unusedName } from "../components/form.js";
 import { path, request } from "../core/api.js";
 
@@ -47,8 +47,16 @@ export function addMailChannel() {
 }
 
 export function addWebhook() {
-  const fields = [textField("URL", "url"), checkboxField("Messages in Slack's format", "slack")];
-  return addChannel("Add a webhook", fields, ({ slack }) => ({ slack: Boolean(slack) }));
+  const kinds = [
+    { value: "json", text: "JSON" },
+    { value: "slack", text: "Slack" },
+    { value: "teams", text: "Microsoft Teams" },
+    { value: "discord", text: "Discord" },
+    { value: "heartbeat", text: "Heartbeat: a request every minute, and no messages" },
+  ];
+  const fields = [textField("URL", "url"), selectField("Kind", "kind", kinds)];
+  // Slack has a field of its own, which needs no format version 4.
+  return addChannel("Add a webhook", fields, ({ kind }) => ({ kind, slack: kind === "slack" }));
 }
 
 /** @param {string} name */

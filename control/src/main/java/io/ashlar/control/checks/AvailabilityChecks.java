@@ -16,7 +16,7 @@ final class AvailabilityChecks {
                     HealthCode.NO_QUORUM.about(
                             Subjects.node(self),
                             "node " + self + " has no contact with a Raft leader",
-                            "start the voters that are down, or repair the network between them; if they are lost, see 'ashlar recovery start --help'"));
+                            HealthCode.NO_QUORUM_REMEDY));
         } else if (survey.groups().isEmpty()) {
             raise.accept(
                     HealthCode.NOT_FOUNDED.about(

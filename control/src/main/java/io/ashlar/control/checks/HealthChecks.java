@@ -8,11 +8,13 @@ import io.ashlar.metadata.state.ControlState;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Runs all checks, and applies the mutes. The result feeds status, the API and the metrics. */
 public final class HealthChecks {
@@ -39,19 +41,20 @@ public final class HealthChecks {
                 survey.state().administration().mutes().stream()
                         .filter(mute -> mute.isActive(survey.nowMillis()))
                         .toList();
-        List<Condition> conditions =
+        List<Condition> found =
                 check(survey).stream()
                         .map(condition ->
                                 LockChecks.mayBeMuted(survey.state(), condition.code())
                                         ? applyMutes(condition, mutes)
                                         : condition)
-                        .sorted(Comparator.comparing(HealthChecks::severity).reversed())
                         .toList();
+        List<Condition> conditions = Causes.arrange(survey, found);
         String status =
                 conditions.stream()
                         .filter(HealthChecks::needsAttention)
-                        .map(Condition::severity)
-                        .findFirst()
+                        .map(HealthChecks::severity)
+                        .max(Comparator.naturalOrder())
+                        .map(Severity::name)
                         .orElse(OK);
         SortedMap<String, Integer> survived = CodingChecks.failuresSurvived(survey);
         return new HealthReport(
@@ -77,7 +80,7 @@ public final class HealthChecks {
         LayoutChecks.run(survey, raise);
         CodingChecks.run(survey, raise);
         NodeChecks.run(survey, raise);
-        JoinChecks.run(survey, raise);
+
         LinkChecks.run(survey, raise);
         StorageChecks.run(survey, raise);
         DamageChecks.run(survey, raise);
@@ -110,7 +113,8 @@ public final class HealthChecks {
                                 condition.message(),
                                 condition.effect(),
                                 condition.remedy(),
-                                view(mute).until()))
+                                view(mute).until(),
+                                condition.cause()))
                 .orElse(condition);
     }
 
@@ -136,6 +140,19 @@ public final class HealthChecks {
                 .filter(HealthChecks::needsAttention)
                 .filter(condition -> !NOT_IN_WARNINGS.contains(condition.code()))
                 .map(condition -> condition.message() + "; " + condition.remedy())
+                .toList();
+    }
+
+    /** The codes of the conditions that need attention, unless their cause does too. */
+    public static List<String> codes(HealthReport report) {
+        List<Condition> conditions =
+                report.conditions().stream().filter(HealthChecks::needsAttention).toList();
+        Set<String> keys =
+                conditions.stream().map(Causes::key).collect(Collectors.toCollection(HashSet::new));
+        return conditions.stream()
+                .filter(each -> !keys.contains(each.cause()))
+                .map(Condition::code)
+                .distinct()
                 .toList();
     }
 

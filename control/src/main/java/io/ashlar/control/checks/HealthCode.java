@@ -114,6 +114,9 @@ public enum HealthCode {
     OPEN_FILES_LOW(INFO, "The node accepts fewer connections than it could."),
     ERRORS_LOGGED(INFO, "None, unless another condition says so.");
 
+    public static final String NO_QUORUM_REMEDY =
+            "start the voters that are down, or repair the network between them; if they are lost, see 'ashlar recovery start --help'";
+
     private final Severity severity;
     private final String effect;
 
@@ -134,6 +137,6 @@ public enum HealthCode {
      * @param remedy what to do
      */
     public Condition about(String subject, String message, String remedy) {
-        return new Condition(name(), severity.name(), subject, message, effect, remedy, null);
+        return new Condition(name(), severity.name(), subject, message, effect, remedy, null, null);
     }
 }

@@ -29,6 +29,21 @@ final class NodeChecks {
             }
         }
         checkClocks(survey, raise);
+        checkJoins(survey, raise);
+    }
+
+    /** Finds nodes that hold the cluster's credentials without having registered. */
+    private static void checkJoins(ClusterSurvey survey, Consumer<Condition> raise) {
+        for (NodeId node : survey.state().access().nodeKeys().keySet()) {
+            if (!survey.state().nodes().containsKey(node)) {
+                raise.accept(
+                        HealthCode.NODE_NOT_STARTED.about(
+                                Subjects.node(node.value()),
+                                "node %s has joined, but has never started".formatted(node.value()),
+                                "start it, or revoke its key with 'ashlar node remove %s'; 'ashlar audit' shows who let it join"
+                                        .formatted(node.value())));
+            }
+        }
     }
 
     private static void checkLiveness(

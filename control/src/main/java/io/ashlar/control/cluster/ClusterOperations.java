@@ -210,6 +210,7 @@ public final class ClusterOperations {
                         .map(Schemas.Local::node)
                         .findFirst()
                         .orElse(null);
+        Schemas.HealthReport report = HealthChecks.report(survey);
         return new Schemas.Status(
                 state.clusterId(),
                 local.targetName(),
@@ -224,7 +225,7 @@ public final class ClusterOperations {
                 groups,
                 views.volumes(),
                 views.space(),
-                HealthChecks.warnings(HealthChecks.report(survey)),
+                HealthChecks.warnings(report),
                 state.jobs().open().map(job -> JobViews.of(state, job)).toList(),
                 LinkViews.view(survey.lostLinks()),
                 UpgradeViews.formats(state),
@@ -233,7 +234,9 @@ public final class ClusterOperations {
                         ? local.subsystemNqn()
                         : null,
                 state.highestNodeId(),
-                control.timers().label());
+                control.timers().label(),
+                report.status(),
+                HealthChecks.codes(report));
     }
 
     public List<Schemas.Node> nodes() {

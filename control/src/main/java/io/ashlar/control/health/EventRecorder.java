@@ -83,7 +83,7 @@ public final class EventRecorder {
     }
 
     /** A failed disk is not repaired because its node has stopped reporting it. */
-    private static Set<String> silentSubjects(ClusterSurvey survey) {
+    public static Set<String> silentSubjects(ClusterSurvey survey) {
         Set<String> subjects = new HashSet<>();
         for (NodeRecord node : survey.state().nodes().values()) {
             if (!survey.answers().containsKey(node.id())) {

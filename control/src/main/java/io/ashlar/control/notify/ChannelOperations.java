@@ -8,24 +8,26 @@ import io.ashlar.control.checks.Subjects;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.health.NotificationChannel;
 import io.ashlar.metadata.model.Names;
-import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** Requests about notification channels. */
 public final class ChannelOperations {
-    private final ControlAccess control;
-    private final LocalNode local;
-    private final KeyOperations keys;
+    /** Less than a client waits for the response. */
+    private static final Duration TEST_TIMEOUT = Duration.ofSeconds(30);
 
-    public ChannelOperations(ControlAccess control, LocalNode local, KeyOperations keys) {
+    private final ControlAccess control;
+    private final KeyOperations keys;
+    private final Courier courier;
+
+    public ChannelOperations(ControlAccess control, KeyOperations keys, Courier courier) {
         this.control = control;
-        this.local = local;
         this.keys = keys;
+        this.courier = courier;
     }
 
     public List<Schemas.Channel> list() {
@@ -43,6 +45,12 @@ public final class ChannelOperations {
 
     public Schemas.Channel set(String name, Schemas.SetChannel request) {
         var destination = new Destination(request);
+        if (destination.needsVersionFour() && control.current().versions().active() < 4) {
+            throw ControlException.conflict(
+                    "format_version",
+                    "such a channel needs format version 4",
+                    "upgrade all nodes, then run 'ashlar upgrade finalize'");
+        }
         Optional<NotificationChannel> former =
                 Optional.ofNullable(control.current().administration().channels().get(name));
         long millis =
@@ -83,20 +91,26 @@ public final class ChannelOperations {
                         "this is a test of channel " + name,
                         "None.",
                         "nothing needs to be done",
+                        null,
                         null);
+        Courier.Delivery delivery =
+                courier.start(
+                        channel,
+                        new Notice(
+                                Notice.nameOf(control.newest().clusterId()),
+                                List.of(test),
+                                List.of()),
+                        _ -> true);
         try {
-            Destination.open(channel, local.keys().keys())
-                    .send(
-                            new Notice(
-                                    Notifier.clusterName(control.newest()),
-                                    List.of(test),
-                                    List.of()));
-        } catch (IOException e) {
-            throw ControlException.conflict(
-                    "not_delivered",
-                    "the message was not delivered: " + Destination.reason(e),
-                    "check the address, the login and the CA certificate");
+            String problem = delivery.await(TEST_TIMEOUT).orElseGet(delivery::abort).problem();
+            if (!problem.isEmpty()) {
+                throw ControlException.conflict(
+                        "not_delivered",
+                        "the message was not delivered: " + problem,
+                        "check the address, the login and the CA certificate");
+            }
         } catch (InterruptedException _) {
+            delivery.abort();
             Thread.currentThread().interrupt();
             throw ControlException.unknownOutcome("the node is stopping", "ask another node");
         }

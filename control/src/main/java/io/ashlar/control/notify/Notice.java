@@ -2,56 +2,150 @@ package io.ashlar.control.notify;
 
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.PrintableText;
+import io.ashlar.control.checks.Causes;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.metadata.health.ClusterEvent;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One message.
+ * One message. What exceeds its limits is left for the next.
  *
  * @param cluster the start of the cluster's id
- * @param raised the most severe first
+ * @param raised the most severe first, and causes before their consequences
  */
 record Notice(String cluster, List<Condition> raised, List<ClusterEvent> resolved) {
+    private static final int ENTRIES_MAX = 100;
+    private static final int TEXT_MAX = 600;
+    private static final int HEADLINE_MAX = 120;
+    private static final String OMISSION = "and %s more; see 'ashlar health'\n";
+
+    Notice {
+        raised = raised.stream().limit(ENTRIES_MAX).map(Notice::shortened).toList();
+        resolved = resolved.stream().limit(ENTRIES_MAX).toList();
+    }
+
+    static String nameOf(UUID cluster) {
+        return cluster.toString().substring(0, 8);
+    }
+
+    private static Condition shortened(Condition each) {
+        return new Condition(
+                each.code(),
+                each.severity(),
+                each.subject(),
+                shortened(each.message()),
+                each.effect(),
+                shortened(each.remedy()),
+                each.mutedUntil(),
+                each.cause());
+    }
+
+    private static String shortened(String text) {
+        return text.length() <= TEXT_MAX
+                ? text
+                : text.substring(0, text.offsetByCodePoints(TEXT_MAX - 3, -1)) + "...";
+    }
+
     boolean isEmpty() {
         return raised.isEmpty() && resolved.isEmpty();
     }
 
+    /** Identifies each change that it reports. */
+    Set<String> changes() {
+        return Stream.concat(
+                        raised.stream().map(Causes::key),
+                        resolved.stream().map(entry -> "end of " + entry.key()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Consequences raise the severity, and are not counted. */
     String subject() {
         String first =
                 raised.isEmpty()
                         ? "resolved: " + resolved.getFirst().message()
-                        : raised.getFirst().severity().toLowerCase(Locale.ROOT)
+                        : Causes.worst(raised).name().toLowerCase(Locale.ROOT)
                                 + ": "
                                 + raised.getFirst().message();
-        int more = raised.size() + resolved.size() - 1;
+        boolean endsOutage = resolved.stream().anyMatch(entry -> Causes.isOutage(entry.code()));
+        long more =
+                raised.stream().filter(each -> !isConsequence(each)).count()
+                        + resolved.stream()
+                                .filter(entry ->
+                                        !(endsOutage && Causes.followsOutages(entry.code())))
+                                .count()
+                        - 1;
         return "Ashlar "
                 + cluster
                 + ", "
-                + ChangeRequest.printable(first, 120)
-                + (more == 0 ? "" : " (and " + more + " more)");
+                + ChangeRequest.printable(first, HEADLINE_MAX)
+                + (more <= 0 ? "" : " (and " + more + " more)");
     }
 
-    String text() {
-        return Stream.concat(
-                        raised.stream()
-                                .map(each ->
-                                        "%s %s: %s\n  Effect: %s\n  Remedy: %s\n"
-                                                .formatted(
-                                                        each.severity(),
-                                                        each.code(),
-                                                        PrintableText.escape(each.message()),
-                                                        each.effect(),
-                                                        PrintableText.escape(each.remedy()))),
-                        resolved.stream()
-                                .map(each ->
-                                        "RESOLVED %s: %s\n"
-                                                .formatted(
-                                                        each.code(),
-                                                        PrintableText.escape(each.message()))))
-                .collect(Collectors.joining("\n"));
+    private boolean isConsequence(Condition condition) {
+        return raised.stream().anyMatch(other -> Causes.key(other).equals(condition.cause()));
+    }
+
+    /**
+     * If the whole text is too long, only the first condition keeps its effect and remedy, and then
+     * the last ones are left out.
+     */
+    String text(int lengthMax) {
+        String whole = String.join("", entries(raised.size()));
+        if (whole.length() <= lengthMax) {
+            return whole;
+        }
+        List<String> entries = entries(1);
+        int room = lengthMax - OMISSION.length() - 2;
+        var text = new StringBuilder(entries.getFirst());
+        text.setLength(Math.min(text.length(), room));
+        int count = 1;
+        while (count < entries.size() && text.length() + entries.get(count).length() <= room) {
+            text.append(entries.get(count++));
+        }
+        return text + (count == entries.size() ? "" : OMISSION.formatted(entries.size() - count));
+    }
+
+    private List<String> entries(int detailedMax) {
+        List<String> entries = new ArrayList<>();
+        for (Condition each : raised) {
+            String line =
+                    "%s %s: %s\n"
+                            .formatted(
+                                    each.severity(),
+                                    each.code(),
+                                    PrintableText.escape(each.message()));
+            String remedy = "Remedy: " + PrintableText.escape(each.remedy()) + "\n";
+            boolean isDetailed = entries.size() < detailedMax;
+            if (isConsequence(each)) {
+                entries.add("  As a result, " + line + (isDetailed ? "    " + remedy : ""));
+            } else if (isDetailed) {
+                entries.add(
+                        (entries.isEmpty() ? "" : "\n")
+                                + line
+                                + "  Effect: "
+                                + each.effect()
+                                + "\n  "
+                                + remedy);
+            } else {
+                entries.add(line);
+            }
+        }
+        for (ClusterEvent each : resolved) {
+            boolean followsRaised = !raised.isEmpty() && entries.size() == raised.size();
+            entries.add(
+                    (followsRaised ? "\n" : "")
+                            + "RESOLVED "
+                            + each.code()
+                            + ": "
+                            + PrintableText.escape(each.message())
+                            + "\n");
+        }
+        return entries;
     }
 }

@@ -1,199 +1,260 @@
 package io.ashlar.control.notify;
 
+import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.control.checks.ClusterSurvey;
-import io.ashlar.control.checks.HealthChecks;
-import io.ashlar.control.checks.HealthCode;
 import io.ashlar.control.cluster.ClusterOperations;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.LocalNode;
-import io.ashlar.control.health.EventRecorder;
+import io.ashlar.control.core.Peers;
 import io.ashlar.control.tasks.Task;
-import io.ashlar.metadata.health.ClusterEvent;
-import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.health.NotificationChannel;
 import io.ashlar.metadata.state.ControlState;
-import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends health notifications. The Raft leader records each delivery in the control state, so a new
- * leader repeats at most the last message. Without a leader, one server reports the loss of quorum.
+ * leader repeats at most the last message. Without a leader, {@link QuorumWatch} decides.
  */
 public final class Notifier {
-    private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
     private static final Duration PERIOD = Duration.ofSeconds(10);
-    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** How long a round waits for its messages. Later results are left to the next rounds. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final ControlAccess control;
     private final ClusterOperations cluster;
     private final LocalNode local;
-    private final Map<String, Backlog> backlogs = new HashMap<>();
-    private final Map<String, Backlog> quorumBacklogs = new HashMap<>();
+    private final Courier courier;
+    private final LocalMemory memory = new LocalMemory();
+    private final QuorumWatch quorum;
+    private final Map<String, Line> lines = new TreeMap<>();
 
-    /** What this node has told each channel without a leader. */
-    private final Map<String, List<ClusterEvent>> unrecorded = new HashMap<>();
+    /** This node's state for one channel. */
+    private final class Line {
+        final Outbox outbox = new Outbox(courier);
+        final Outbox quorumOutbox = new Outbox(courier);
+        final Heartbeat heartbeat = new Heartbeat(courier);
+        Onsets onsets = new Onsets();
+        Endings endings = new Endings();
 
-    private final Map<String, Long> failedNanos = new HashMap<>();
+        void close() {
+            outbox.close();
+            quorumOutbox.close();
+            heartbeat.close();
+        }
+    }
 
-    public Notifier(ControlAccess control, ClusterOperations cluster, LocalNode local) {
+    public Notifier(
+            ControlAccess control,
+            ClusterOperations cluster,
+            LocalNode local,
+            Peers peers,
+            Courier courier) {
         this.control = control;
         this.cluster = cluster;
         this.local = local;
+        this.courier = courier;
+        quorum = new QuorumWatch(control, local, peers, memory);
+    }
+
+    /** Reads the file that this node keeps from now on. Call it before the first round. */
+    public void load(Path file) {
+        memory.load(file);
     }
 
     public Task task() {
-        return Task.every("notifications", PERIOD, () -> run(control.env().nanos()));
+        return Task.every("notifications", PERIOD, () -> run(control.env().nanos()))
+                .onPlatformThread()
+                .withCleanup(() -> lines.values().forEach(Line::close));
     }
 
-    static String clusterName(ControlState state) {
-        return state.clusterId().toString().substring(0, 8);
+    /** Any thread. */
+    public Schemas.QuorumReport quorumReport() {
+        return memory.report();
     }
 
     /** One round; not thread-safe. */
     public void run(long nowNanos) throws InterruptedException {
-        ControlState state = control.newest();
-        Collection<NotificationChannel> channels = state.administration().channels().values();
-        Stream.of(backlogs, quorumBacklogs, unrecorded, failedNanos)
-                .forEach(map -> map.keySet().retainAll(state.administration().channels().keySet()));
-        boolean isLeader = control.isLeader() && control.isInTouch();
-        if (!isLeader) {
-            backlogs.clear();
-        }
-        if (control.isInTouch() && unrecorded.values().stream().allMatch(List::isEmpty)) {
-            quorumBacklogs.clear();
-            if (!isLeader) {
-                return;
-            }
-        }
-        if (channels.isEmpty() || state.isWitness(local.self().node())) {
-            return;
-        }
-        ClusterSurvey survey = cluster.survey(state);
-        if (Thread.interrupted()) {
-            throw new InterruptedException();
-        } // the survey lacks answers
-        List<Condition> conditions = HealthChecks.report(survey).conditions();
-        for (NotificationChannel channel : channels) {
-            Task.noteProgress();
-            reportQuorum(channel, survey, conditions, nowNanos);
-            if (isLeader && survey.isInTouch()) {
-                report(channel, state, conditions, nowNanos);
-            }
-        }
-    }
-
-    /**
-     * Takes from the event log what is present, since that keeps the conditions of silent nodes,
-     * and is bounded.
-     */
-    private void report(
-            NotificationChannel channel,
-            ControlState state,
-            List<Condition> conditions,
-            long nowNanos)
-            throws InterruptedException {
-        Set<String> present =
-                state.administration().eventLog().open().stream()
-                        .map(ClusterEvent::key)
-                        .collect(Collectors.toSet());
-        List<Condition> wanted =
-                conditions.stream()
-                        .filter(condition ->
-                                condition.mutedUntil() == null
-                                        && present.contains(Backlog.key(condition))
-                                        && !condition.subject().equals("channel/" + channel.name()))
-                        .toList();
-        Notice notice =
-                backlogs.computeIfAbsent(channel.name(), _ -> new Backlog())
-                        .due(clusterName(state), channel.announced(), wanted, present, nowNanos);
-        if (!isDue(channel, notice, nowNanos)) {
-            return;
-        }
-        String error = send(channel, notice, nowNanos);
-        if (error.isEmpty() || !error.equals(channel.error())) {
-            control.submitPlain(
-                    new HealthCommand.NoteDelivery(
-                            channel.name(),
-                            error.isEmpty()
-                                    ? after(channel.announced(), notice)
-                                    : channel.announced(),
-                            error));
-        }
-    }
-
-    private void reportQuorum(
-            NotificationChannel channel,
-            ClusterSurvey survey,
-            List<Condition> conditions,
-            long nowNanos)
-            throws InterruptedException {
-        List<Condition> lost =
-                conditions.stream()
-                        .filter(condition -> condition.code().equals(HealthCode.NO_QUORUM.name()))
-                        .toList();
-        boolean isFirst =
-                survey.answers().keySet().stream()
-                        .noneMatch(node ->
-                                node.value() < survey.self().value()
-                                        && !survey.state().isWitness(node));
-        List<ClusterEvent> told = unrecorded.getOrDefault(channel.name(), List.of());
-        Notice notice =
-                quorumBacklogs
-                        .computeIfAbsent(channel.name(), _ -> new Backlog())
-                        .due(
-                                clusterName(survey.state()),
-                                told,
-                                isFirst ? lost : List.of(),
-                                lost.stream().map(Backlog::key).collect(Collectors.toSet()),
-                                nowNanos);
-        if (isDue(channel, notice, nowNanos) && send(channel, notice, nowNanos).isEmpty()) {
-            unrecorded.put(channel.name(), after(told, notice));
-        }
-    }
-
-    private boolean isDue(NotificationChannel channel, Notice notice, long nowNanos) {
-        Long failed = failedNanos.get(channel.name());
-        return !notice.isEmpty() && (failed == null || nowNanos - failed >= RETRY_NANOS);
-    }
-
-    /** Returns why it has failed; empty if it has not. */
-    private String send(NotificationChannel channel, Notice notice, long nowNanos)
-            throws InterruptedException {
+        boolean isInTouch = control.isInTouch();
+        memory.noteContact(isInTouch, nowNanos, control.env().millis());
         try {
-            Destination.open(channel, local.keys().keys()).send(notice);
-            failedNanos.remove(channel.name());
-            return "";
-        } catch (IOException e) {
-            LOG.warn(
-                    "a message to channel {} will be retried: {}",
-                    channel.name(),
-                    Destination.reason(e));
-            failedNanos.put(channel.name(), nowNanos);
-            return Destination.reason(e);
+            updateRoster(isInTouch);
+            memory.save(nowNanos);
+            if (!lines.isEmpty() && !memory.roster.isWitness(local.self().node())) {
+                notifyChannels(isInTouch, nowNanos);
+            }
+        } finally {
+            memory.save(nowNanos);
         }
     }
 
-    private List<ClusterEvent> after(List<ClusterEvent> announced, Notice notice) {
-        long millis =
-                Math.max(
-                        control.env().millis(),
-                        announced.stream().mapToLong(ClusterEvent::beganMillis).max().orElse(0)
-                                + 1);
-        return Stream.concat(
-                        announced.stream().filter(event -> !notice.resolved().contains(event)),
-                        notice.raised().stream()
-                                .map(condition -> EventRecorder.event(condition, millis)))
-                .toList();
+    /** A view is older than the file while the log is replayed, and for good after a recovery. */
+    private void updateRoster(boolean isInTouch) {
+        ControlState state = control.newest();
+        if (state.isFounded() && state.index() >= memory.roster.index()) {
+            memory.roster = Roster.of(state);
+        } else if (isInTouch && memory.roster.index() > 0) {
+            memory.roster = Roster.of(control.current());
+        }
+        List<String> names = memory.roster.channels().stream().map(Roster.Channel::name).toList();
+        for (String name : List.copyOf(lines.keySet())) {
+            if (!names.contains(name)) {
+                Objects.requireNonNull(lines.remove(name)).close();
+            }
+        }
+        names.forEach(name -> lines.computeIfAbsent(name, _ -> new Line()));
+    }
+
+    private void notifyChannels(boolean isInTouch, long nowNanos) throws InterruptedException {
+        collect(Duration.ZERO, nowNanos);
+        Optional<Condition> loss = Optional.empty();
+        if (isInTouch) {
+            quorum.handOver(nowNanos);
+        } else {
+            loss = quorum.observe(nowNanos);
+        }
+        offerWithoutLeader(loss, nowNanos);
+        if (isInTouch && control.isLeader()) {
+            offerAsLeader(nowNanos);
+        } else {
+            for (Line line : lines.values()) {
+                line.onsets = new Onsets();
+                line.endings = new Endings();
+            }
+        }
+        collect(PATIENCE, nowNanos);
+    }
+
+    private void offerWithoutLeader(Optional<Condition> loss, long nowNanos) {
+        long millis = control.env().millis();
+        var nothing = new Notice(memory.roster.cluster(), List.of(), List.of());
+        for (Roster.Channel entry : memory.roster.channels()) {
+            NotificationChannel channel = entry.toChannel();
+            Line line = Objects.requireNonNull(lines.get(entry.name()));
+            boolean isDue =
+                    loss.isPresent()
+                            && !quorum.isNotified(entry, millis)
+                            && !courier.isHeartbeat(channel);
+            line.quorumOutbox.offer(
+                    channel,
+                    isDue
+                            ? new Notice(nothing.cluster(), loss.stream().toList(), List.of())
+                            : nothing,
+                    nowNanos,
+                    millis);
+            if (!control.isLeader()) {
+                line.outbox.offer(channel, nothing, nowNanos, millis); // for deferred recipients
+            }
+        }
+    }
+
+    private void offerAsLeader(long nowNanos) throws InterruptedException {
+        ClusterSurvey survey = cluster.survey(control.newest());
+        Optional<QuorumWatch.Outage> outage = quorum.recentOutage(survey.nowMillis());
+        if (Thread.interrupted()) {
+            throw new InterruptedException(); // the survey lacks answers
+        }
+        if (!survey.isInTouch()) {
+            return;
+        }
+        Findings findings = Findings.of(survey);
+        for (NotificationChannel channel : survey.state().administration().channels().values()) {
+            Task.noteProgress();
+            Line line = lines.get(channel.name());
+            if (line != null && courier.isHeartbeat(channel)) {
+                line.heartbeat.beat(channel, nowNanos);
+            } else if (line != null) {
+                offer(channel, line, findings.forChannel(channel.name()), outage, nowNanos);
+            }
+        }
+    }
+
+    /** What is due is recorded first, so that a new leader sends it even if it has ended. */
+    private void offer(
+            NotificationChannel channel,
+            Line line,
+            Findings findings,
+            Optional<QuorumWatch.Outage> outage,
+            long nowNanos) {
+        long millis = control.env().millis();
+        Ledger stored = ledger(channel.name());
+        Ledger ledger =
+                outage.filter(each ->
+                                !each.notified().contains(channel.name())
+                                        && !stored.hasQuorumLossSince(each.fromMillis())
+                                        && channel.changedMillis() < each.untilMillis())
+                        .map(each ->
+                                stored.withPending(
+                                        Stream.concat(
+                                                        Stream.of(each.toPending()),
+                                                        stored.pending().stream())
+                                                .toList()))
+                        .orElse(stored);
+        var notice =
+                new Notice(
+                        memory.roster.cluster(),
+                        line.onsets.due(ledger, findings, nowNanos),
+                        line.endings.due(ledger, findings, nowNanos, millis));
+        if (!Set.copyOf(stored.pending()).equals(Set.copyOf(line.onsets.pending()))) {
+            ledger(channel.name())
+                    .withPending(line.onsets.pending())
+                    .record(control, channel.name(), error(channel.name()));
+        }
+        line.outbox.offer(channel, notice, nowNanos, millis);
+    }
+
+    /** Records the attempts that have ended. Without a leader, their results wait. */
+    private void collect(Duration patience, long nowNanos) throws InterruptedException {
+        long deadline = control.env().nanos() + patience.toNanos();
+        Supplier<Duration> left =
+                () -> Duration.ofNanos(Math.max(0, deadline - control.env().nanos()));
+        for (var each : lines.entrySet()) {
+            Task.noteProgress();
+            String name = each.getKey();
+            Line line = each.getValue();
+            line.quorumOutbox
+                    .poll(name, left.get(), nowNanos)
+                    .ifPresent(result -> {
+                        if (result.receipt().isDelivered()) {
+                            quorum.onDelivered(name, result);
+                        }
+                        line.quorumOutbox.acknowledge();
+                    });
+            Optional<Outbox.Result> result = line.outbox.poll(name, left.get(), nowNanos);
+            Optional<String> beat = line.heartbeat.poll(left.get(), nowNanos);
+            if (control.isInTouch()) {
+                result.ifPresent(ended -> record(name, ended));
+                line.outbox.acknowledge();
+                beat.or(() -> Optional.of("").filter(_ -> line.outbox.hasOvercome(error(name))))
+                        .ifPresent(error -> ledger(name).record(control, name, error));
+            }
+        }
+    }
+
+    private void record(String channel, Outbox.Result result) {
+        Ledger ledger = Ledger.of(control.current(), channel);
+        (result.receipt().isDelivered()
+                        ? ledger.withDelivered(result.notice(), result.sentMillis())
+                        : ledger)
+                .record(control, channel, result.receipt().problem());
+    }
+
+    private Ledger ledger(String channel) {
+        return Ledger.of(control.newest(), channel);
+    }
+
+    private String error(String name) {
+        NotificationChannel channel = control.newest().administration().channels().get(name);
+        return channel == null ? "" : channel.error();
     }
 }

@@ -51,7 +51,9 @@ public final class ProjectStatus {
                 null,
                 status.subsystemNqn(),
                 null,
-                status.failoverTimers());
+                status.failoverTimers(),
+                null,
+                null);
     }
 
     /** Without devices and links. */

@@ -23,6 +23,8 @@ public interface NodeClient extends Peers {
                     "/v1/local/statistics",
                     Schemas.SlowSteps.class,
                     "/v1/local/slowest",
+                    Schemas.QuorumReport.class,
+                    "/v1/local/quorum",
                     Schemas.HostPaths.class,
                     "/v1/local/paths",
                     Schemas.JoinTokenList.class,

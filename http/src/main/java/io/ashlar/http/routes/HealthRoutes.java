@@ -33,6 +33,7 @@ final class HealthRoutes {
                 "POST",
                 "/v1/channels/{channel}/test",
                 (r, p) -> ops.channels.test(p.get("channel")));
+        routes.get("/v1/local/quorum", (r, p) -> ops.notifier.quorumReport());
         routes.get("/v1/events", (r, p) -> ops.health.events());
         routes.raw(
                 "GET",

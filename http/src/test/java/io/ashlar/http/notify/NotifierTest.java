@@ -1,181 +1,264 @@
 package io.ashlar.http.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
-import io.ashlar.api.Schemas;
-import io.ashlar.control.Operations;
-import io.ashlar.http.contract.Json;
-import io.ashlar.http.routes.ApiFixture;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.HashSet;
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.control.checks.HealthCode;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** Each change in health reaches a webhook once, whatever happens to leaders and to the webhook. */
 class NotifierTest {
-    private final ApiFixture cluster = new ApiFixture();
-    private final List<JsonNode> received = new CopyOnWriteArrayList<>();
-    private Operations node = cluster.api.operations();
-    private HttpServer webhook;
-    private volatile boolean isBroken;
-    private long nanos;
+    private static final Condition STALLED =
+            HealthCode.RESTORE_STALLED.about("volume/db", "volume db waits", "check");
 
-    @BeforeEach
-    void start() throws IOException {
-        webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        webhook.createContext(
-                "/",
-                exchange -> {
-                    if (!isBroken) {
-                        received.add(Json.MAPPER.readTree(exchange.getRequestBody()));
-                    }
-                    exchange.sendResponseHeaders(isBroken ? 503 : 204, -1);
-                    exchange.close();
-                });
-        webhook.start();
-        setChannel(false);
-        pass(6);
-        received.clear();
-    }
-
-    private void setChannel(boolean isSlack) {
-        node.channels.set(
-                "ops",
-                new Schemas.SetChannel(
-                        "http://127.0.0.1:" + webhook.getAddress().getPort() + "/secret-path",
-                        isSlack,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null));
-    }
+    @TempDir private Path directory;
+    private final Webhook webhook = new Webhook();
+    private NotifyingCluster cluster;
 
     @AfterEach
     void stop() {
-        webhook.stop(0);
+        webhook.close();
     }
 
-    /** Rounds of ten seconds. */
-    private void pass(int rounds) {
-        for (int i = 0; i < rounds; i++) {
-            nanos += 10_000_000_000L;
-            if (cluster.metadata.inTouch) {
-                node.eventRecorder.record();
-            }
-            try {
-                node.notifier.run(nanos);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        }
-    }
-
-    private List<String> codes(int message, String part) {
-        return received.get(message).path(part).findValuesAsString("code");
+    @BeforeEach
+    void start() {
+        cluster = new NotifyingCluster(directory, 3);
+        cluster.setChannel("ops", webhook.url(), "");
+        cluster.pass(6);
     }
 
     @Test
     void aStoppedNodeGivesOneMessageAndOneMoreWhenItIsBack() {
-        cluster.down.add(2);
-        pass(100);
-        assertThat(received).hasSize(1);
-        assertThat(codes(0, "raised")).contains("NODE_DOWN").hasSizeGreaterThan(1);
-        assertThat(received.getFirst().findValuesAsString("remedy"))
+        cluster.stop(2);
+        cluster.pass(100);
+        assertThat(webhook.received).hasSize(1);
+        assertThat(webhook.codes(0, "raised")).contains("NODE_DOWN").hasSizeGreaterThan(1);
+        assertThat(webhook.received.getFirst().findValuesAsString("remedy"))
                 .isNotEmpty()
                 .doesNotContain("");
-        cluster.down.clear();
-        pass(100);
-        assertThat(received).hasSize(2);
-        assertThat(codes(1, "resolved")).containsExactlyInAnyOrderElementsOf(codes(0, "raised"));
+        cluster.start(2);
+        cluster.pass(100);
+        assertThat(webhook.received).hasSize(2);
+        assertThat(webhook.codes(1, "resolved"))
+                .containsExactlyInAnyOrderElementsOf(webhook.codes(0, "raised"));
+    }
+
+    @Test
+    void theCauseComesFirstInMessagesAndInHealth() {
+        cluster.stop(2);
+        cluster.pass(6);
+        JsonNode message = webhook.received.getFirst();
+        assertThat(message.path("summary").asString())
+                .endsWith("node 2 does not answer at 127.0.0.2:7480");
+        assertThat(webhook.codes(0, "raised")).startsWith("NODE_DOWN");
+        assertThat(message.findValuesAsString("cause"))
+                .filteredOn("NODE_DOWN node/2"::equals)
+                .hasSize(message.path("raised").size() - 1);
+        assertThat(cluster.operations().health.report().conditions().getFirst().code())
+                .isEqualTo("NODE_DOWN");
+    }
+
+    @Test
+    void aLateConsequenceGivesNoSecondMessage() {
+        cluster.stop(2);
+        cluster.pass(20);
+        cluster.conditions.add(HealthCode.NODE_SLOW.about("node/2", "node 2 is slow", "check"));
+        cluster.pass(200);
+        assertThat(webhook.received).hasSize(1);
+    }
+
+    @Test
+    void theRepairAfterAnOutageIsSentOnlyIfItTakesLong() {
+        cluster.stop(2);
+        cluster.pass(20);
+        cluster.start(2);
+        cluster.conditions.add(
+                HealthCode.FRAGMENTS_UNVERIFIED.about(
+                        "pool/default", "they are being verified", "wait"));
+        cluster.pass(50);
+        assertThat(webhook.history("FRAGMENTS_UNVERIFIED")).isEmpty();
+        cluster.pass(20);
+        assertThat(webhook.history("FRAGMENTS_UNVERIFIED")).containsExactly("raised");
+    }
+
+    @Test
+    void anUnrelatedConditionIsSentDuringAnOutage() {
+        cluster.stop(2);
+        cluster.pass(20);
+        cluster.conditions.add(HealthCode.NODE_SLOW.about("node/3", "node 3 is slow", "check"));
+        cluster.pass(6);
+        assertThat(webhook.codes(1, "raised")).containsExactly("NODE_SLOW");
+    }
+
+    @Test
+    void theStatusHasTheVerdictOfTheHealthChecks() {
+        cluster.conditions.add(STALLED);
+        assertThat(
+                        NotifyingCluster.text(cluster.send("GET", "/v1/status", ""))
+                                .replace(" ", "")
+                                .replace("\n", ""))
+                .contains(
+                        "\"health\":\"HEALTHY\"",
+                        "\"healthStatus\":\"CRITICAL\"",
+                        "\"healthCodes\":[\"RESTORE_STALLED\"]");
     }
 
     @Test
     void aConditionThatReturnsAtOnceIsNotSentAgain() {
-        cluster.down.add(2);
-        while (received.isEmpty()) {
-            pass(1);
+        cluster.stop(2);
+        while (webhook.received.isEmpty()) {
+            cluster.pass(1);
         }
-        cluster.down.clear();
-        pass(1);
-        cluster.down.add(2);
-        pass(10);
-        assertThat(received).hasSize(1);
+        cluster.start(2);
+        cluster.pass(1);
+        cluster.stop(2);
+        cluster.pass(10);
+        assertThat(webhook.received).hasSize(1);
     }
 
     @Test
-    void raisedAndResolvedAlternateUnderRandomFaults() {
-        var random = new Random(74);
-        for (int step = 0; step < 150; step++) {
-            switch (random.nextInt(4)) {
-                case 0 -> {
-                    if (!cluster.down.remove(2)) {
-                        cluster.down.add(2);
-                    }
-                }
-                case 1 -> node = cluster.api(Optional.empty()).operations(); // a new leader
-                case 2 -> isBroken = random.nextInt(3) == 0;
-                default -> pass(random.nextInt(12));
-            }
+    void aSingleBriefConditionIsNotSent() {
+        flap(2, 100, 300);
+        assertThat(webhook.received).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1", "1, 1", "1, 4", "3, 3"})
+    void aConditionThatFlapsQuicklyIsSentOnce(int on, int off) {
+        flap(on, off, 120);
+        assertThat(webhook.history(STALLED.code())).containsExactly("raised");
+        cluster.pass(10);
+        assertThat(webhook.history(STALLED.code())).containsExactly("raised", "resolved");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, 12", "6, 84"})
+    void aConditionThatFlapsSlowlyGivesFewMessagesWhoeverLeads(int on, int off) {
+        for (int part = 0; part < 8; part++) {
+            cluster.start(1 + part % 3);
+            cluster.elect(1 + part % 3);
+            flap(on, off, 180);
         }
-        isBroken = false;
-        cluster.down.clear();
-        pass(20);
-        Set<String> open = new HashSet<>();
-        for (JsonNode message : received) {
-            message.path("raised")
-                    .forEach(each ->
-                            assertThat(open.add(each.path("code") + " " + each.path("subject")))
-                                    .isTrue());
-            message.path("resolved")
-                    .forEach(each ->
-                            assertThat(open.remove(each.path("code") + " " + each.path("subject")))
-                                    .isTrue());
+        assertThat(webhook.received).hasSizeBetween(2, 14);
+    }
+
+    private void flap(int on, int off, int rounds) {
+        for (int passed = 0; passed < rounds; passed += on + off) {
+            cluster.conditions.add(STALLED);
+            cluster.pass(on);
+            cluster.conditions.clear();
+            cluster.pass(off);
         }
-        assertThat(open).isEmpty();
-        assertThat(received).hasSizeGreaterThan(5);
     }
 
     @Test
     void aFailingWebhookShowsInHealthWithoutItsSecret() {
-        isBroken = true;
-        cluster.down.add(2);
-        pass(6);
-        assertThat(node.health.report().toString())
+        webhook.status = 503;
+        cluster.stop(2);
+        cluster.pass(6);
+        assertThat(cluster.health())
                 .contains("NOTIFICATION_FAILED", "HTTP 503")
                 .doesNotContain("secret-path");
-        isBroken = false;
-        pass(12);
-        assertThat(received).hasSize(1);
-        assertThat(node.health.report().toString()).doesNotContain("NOTIFICATION_FAILED");
+        webhook.status = 204;
+        cluster.pass(12);
+        assertThat(webhook.received).hasSize(1);
+        assertThat(cluster.health()).doesNotContain("NOTIFICATION_FAILED");
     }
 
     @Test
-    void aLostQuorumIsReportedWithoutALeader() {
-        cluster.metadata.inTouch = false;
-        pass(30);
-        cluster.metadata.inTouch = true;
-        pass(30);
-        assertThat(received).hasSize(2);
-        assertThat(List.of(codes(0, "raised"), codes(1, "resolved")))
-                .containsOnly(List.of("NO_QUORUM"));
+    void aFaultThatEndsWhileTheWebhookIsDownIsSentLaterByTheNextLeader() {
+        webhook.status = 503;
+        flap(6, 100, 1);
+        cluster.start(1);
+        cluster.elect(2);
+        webhook.status = 204;
+        cluster.pass(20);
+        assertThat(webhook.history(STALLED.code())).containsExactly("raised", "resolved");
+        assertThat(cluster.health()).doesNotContain("NOTIFICATION_FAILED");
     }
 
     @Test
-    void slackGetsText() {
-        setChannel(true);
-        node.channels.test("ops");
-        assertThat(received.getFirst().path("text").asString()).contains("test of channel ops");
+    void aMessageWithoutAnAnswerIsRepeatedRarelyAndDelaysNoOther() {
+        webhook.hangsUp = true;
+        cluster.conditions.add(STALLED);
+        cluster.pass(360);
+        assertThat(webhook.received).hasSizeBetween(2, 3);
+        assertThat(cluster.health()).contains("may have arrived");
+        cluster.stop(2);
+        cluster.pass(6);
+        assertThat(webhook.history("NODE_DOWN")).containsExactly("raised");
+    }
+
+    @Test
+    void aSlowWebhookGetsOneMessageAndDelaysNoOther() {
+        webhook.gate = new CountDownLatch(1);
+        cluster.patience = Duration.ofMillis(20);
+        try (var other = new Webhook()) {
+            cluster.setChannel("pager", other.url(), "");
+            cluster.conditions.add(STALLED);
+            cluster.pass(12);
+            await().until(() -> other.received.size() == 1 && !webhook.received.isEmpty());
+            webhook.gate.countDown();
+            cluster.patience = Duration.ofMinutes(1);
+            cluster.pass(100);
+            assertThat(webhook.received).hasSize(1);
+            assertThat(other.received).hasSize(1);
+        }
+    }
+
+    @Test
+    void manyConditionsLeaveRoomForAStoppedNode() {
+        for (HealthCode code :
+                List.of(
+                        HealthCode.DISK_HOT,
+                        HealthCode.DISK_WORN,
+                        HealthCode.DEVICE_NEARLY_FULL,
+                        HealthCode.JOB_FAILED,
+                        HealthCode.SCHEDULE_LATE,
+                        HealthCode.MIRROR_FAILED)) {
+            IntStream.range(0, 100)
+                    .forEach(i ->
+                            cluster.conditions.add(
+                                    code.about("volume/v" + i, "x".repeat(5000), "check")));
+        }
+        cluster.pass(20);
+        cluster.stop(2);
+        cluster.pass(6);
+        assertThat(webhook.history("NODE_DOWN")).containsExactly("raised");
+        assertThat(webhook.received)
+                .allSatisfy(each -> assertThat(each.toString().length()).isLessThan(256 << 10));
+    }
+
+    @Test
+    void beforeFormatVersionFourTheStateHoldsOnlyWhatOlderLeadersUnderstand() {
+        cluster.metadata.activate(3);
+        webhook.status = 503;
+        cluster.stop(2);
+        cluster.pass(10);
+        assertThat(cluster.metadata.state().administration().channels().get("ops").announced())
+                .isEmpty();
+        webhook.status = 204;
+        cluster.pass(10);
+        cluster.start(2);
+        cluster.pass(10);
+        assertThat(webhook.history("NODE_DOWN")).containsExactly("raised", "resolved");
+        assertThat(cluster.metadata.state().administration().channels().get("ops").announced())
+                .isEmpty();
+        assertThat(
+                        NotifyingCluster.text(
+                                cluster.trySetChannel("new", webhook.url(), "'kind': 'heartbeat'")))
+                .contains("format version 4");
     }
 }

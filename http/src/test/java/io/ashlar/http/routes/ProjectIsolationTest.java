@@ -208,6 +208,7 @@ class ProjectIsolationTest extends ProjectFixture {
                 volume.name(),
                 "effect",
                 "remedy",
+                null,
                 null);
     }
 

@@ -666,6 +666,7 @@ public final class NodeAssembly implements AutoCloseable {
         }
         run(operations.eventRecorder.task());
         run(operations.sampler.task(local.historyStore()::add));
+        operations.notifier.load(configuration.metadataDirectory().resolve("notifications"));
         run(operations.notifier.task());
         opened("mirror peers", operations.mirrorServices.peers());
         run(new MirrorWorkers(operations.mirrorServices, local, tasks).task());

@@ -146,7 +146,7 @@ final class MonitoringIT {
     @Test
     @Order(4)
     void aNodeThatIsDownWarnsAndAlertsUntilItIsMuted() throws Exception {
-        awaitHealth(1, "WARNING: GROUPS_DEGRADED, QUORUM_AT_RISK, NODE_DOWN\n");
+        awaitHealth(1, "WARNING: NODE_DOWN, GROUPS_DEGRADED, QUORUM_AT_RISK\n");
         String alert =
                 "ALERTS{alertname='AshlarHealthWarning', code='NODE_DOWN', subject='node/3'}";
         Waiting.until("an alert", Machines.TIMEOUT, () -> hasData(alert));
@@ -158,7 +158,7 @@ final class MonitoringIT {
 
         machines.json(1, "health", "unmute", "NODE_DOWN", "--subject=node/3");
         machines.json(1, "health", "unmute", "GROUPS_DEGRADED");
-        awaitHealth(1, "WARNING: GROUPS_DEGRADED, QUORUM_AT_RISK, NODE_DOWN\n");
+        awaitHealth(1, "WARNING: NODE_DOWN, GROUPS_DEGRADED, QUORUM_AT_RISK\n");
     }
 
     /** Returns the whole text. */

@@ -1,0 +1,147 @@
+package io.ashlar.control.notify;
+
+import io.ashlar.api.Schemas.QuorumNotice;
+import io.ashlar.api.Schemas.QuorumReport;
+import io.ashlar.common.Reason;
+import io.ashlar.common.files.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * What a node keeps on its own disk for notifications, because the control state is unknown to a
+ * node that starts without a leader. If the file cannot be used, it is kept in memory only. Not
+ * thread-safe, except for {@link #report}.
+ */
+final class LocalMemory {
+    /** Shorter times without a leader are not remembered. */
+    static final long GAP_MILLIS_MIN = TimeUnit.MINUTES.toMillis(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalMemory.class);
+    private static final int VERSION = 1;
+    private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final JsonMapper JSON =
+            JsonMapper.builder()
+                    .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+                    .build();
+
+    /** A time without a leader, by the wall clock; 0 to 0 if there was none. */
+    record Gap(long fromMillis, long untilMillis) {}
+
+    /**
+     * @param contactMillis when the node last followed a leader; 0 if that is unknown
+     */
+    record Contents(
+            int version, Roster roster, long contactMillis, Gap gap, List<QuorumNotice> notices) {}
+
+    Roster roster = Roster.EMPTY;
+
+    /** Reports of a lost quorum that the control state does not have yet, by channel. */
+    final SortedMap<String, QuorumNotice> notices = new TreeMap<>();
+
+    private long contactMillis;
+    private @Nullable Long contactNanos;
+    private Gap gap = new Gap(0, 0);
+    private @Nullable Path file;
+    private @Nullable Contents saved;
+    private long savedNanos;
+    private boolean isFailing;
+    private volatile QuorumReport report = new QuorumReport(null, null, List.of());
+
+    void load(Path path) {
+        file = path;
+        try {
+            if (Files.exists(path)) {
+                Contents contents = JSON.readValue(Files.readAllBytes(path), Contents.class);
+                if (contents.version() == VERSION) {
+                    contents.roster().channels().forEach(Roster.Channel::toChannel);
+                    roster = contents.roster();
+                    contactMillis = contents.contactMillis();
+                    gap = contents.gap();
+                    contents.notices().forEach(notice -> notices.put(notice.channel(), notice));
+                    saved = contents;
+                    publish();
+                }
+            }
+        } catch (IOException | JacksonException | IllegalArgumentException e) {
+            LOG.warn(
+                    "{} cannot be read ({}); it is replaced when there is a leader",
+                    path,
+                    Reason.of(e));
+        }
+    }
+
+    QuorumReport report() {
+        return report;
+    }
+
+    long contactMillis() {
+        return contactMillis;
+    }
+
+    /** The wall clock measures only the gaps that span a restart, because it may be set. */
+    void noteContact(boolean isInTouch, long nowNanos, long nowMillis) {
+        long fromMillis =
+                contactNanos == null
+                        ? contactMillis
+                        : nowMillis - TimeUnit.NANOSECONDS.toMillis(nowNanos - contactNanos);
+        if (fromMillis != 0 && nowMillis - fromMillis >= GAP_MILLIS_MIN) {
+            gap = new Gap(fromMillis, nowMillis);
+        }
+        if (isInTouch) {
+            contactNanos = nowNanos;
+            contactMillis = nowMillis;
+        }
+    }
+
+    /** Writes changes at once, and the mere passing of time only now and then. */
+    void save(long nowNanos) {
+        notices.keySet().retainAll(roster.channels().stream().map(Roster.Channel::name).toList());
+        publish();
+        var contents = new Contents(VERSION, roster, contactMillis, gap, report.notices());
+        boolean isChanged =
+                saved == null
+                        || saved.roster().differsFrom(roster)
+                        || !saved.notices().equals(contents.notices());
+        boolean isOld =
+                !roster.channels().isEmpty()
+                        && nowNanos - savedNanos >= SAVE_NANOS
+                        && !contents.equals(saved);
+        if (file == null || !(isChanged || isOld)) {
+            return;
+        }
+        try {
+            DurableFile.write(file, JSON.writeValueAsBytes(contents), DurableFile.PRIVATE);
+            saved = contents;
+            savedNanos = nowNanos;
+            isFailing = false;
+        } catch (IOException e) {
+            if (!isFailing) {
+                LOG.warn(
+                        "{} cannot be written ({}); after a restart, this node may not report a lost quorum",
+                        file,
+                        Reason.of(e));
+            }
+            isFailing = true;
+        }
+    }
+
+    private void publish() {
+        boolean hasGap = gap.fromMillis() != 0;
+        report =
+                new QuorumReport(
+                        hasGap ? gap.fromMillis() : null,
+                        hasGap ? gap.untilMillis() : null,
+                        List.copyOf(notices.values()));
+    }
+}

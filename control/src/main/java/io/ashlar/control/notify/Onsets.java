@@ -1,0 +1,164 @@
+package io.ashlar.control.notify;
+
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.control.checks.Causes;
+import io.ashlar.control.checks.Severity;
+import io.ashlar.control.health.EventRecorder;
+import io.ashlar.metadata.health.ClusterEvent;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides when conditions are reported to a channel, so that one incident gives one message. Not
+ * thread-safe.
+ */
+final class Onsets {
+    /** How long a confirmed condition waits for others that have just appeared. */
+    private static final long GATHER_NANOS_MAX = TimeUnit.SECONDS.toNanos(40);
+
+    /** How long a warning may outlast the outage that explains it, before it is reported itself. */
+    private static final long REPAIR_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /** These limits bound the control state. The first few of each code are always admitted. */
+    private static final int PER_CODE_MIN = 3;
+
+    private static final int PER_CODE_MAX = 24;
+    private static final int OPEN_MAX = 128;
+
+    private final Map<String, Sighting> sightings = new HashMap<>();
+
+    /** When each warning was last explained by an outage that the channel knows of. */
+    private final Map<String, Long> explainedNanos = new HashMap<>();
+
+    /** What is to be sent even if it ends first. */
+    private final Map<String, ClusterEvent> pending = new LinkedHashMap<>();
+
+    private long pendingSinceNanos;
+
+    Collection<ClusterEvent> pending() {
+        return pending.values();
+    }
+
+    /** Notes one round, and returns what is due, causes first. */
+    List<Condition> due(Ledger ledger, Findings findings, long nowNanos) {
+        Set<String> open =
+                ledger.open().stream().map(ClusterEvent::key).collect(Collectors.toSet());
+        if (ledger.hasHistory()) {
+            pending.clear();
+            ledger.pending().forEach(entry -> pending.put(entry.key(), entry));
+        }
+        pending.keySet().removeIf(key -> open.contains(key) || findings.muted().contains(key));
+        sightings
+                .entrySet()
+                .removeIf(
+                        each -> open.contains(each.getKey()) || each.getValue().isStale(nowNanos));
+        explainedNanos.keySet().retainAll(findings.present());
+        if (pending.isEmpty()) {
+            pendingSinceNanos = nowNanos;
+        }
+        boolean isRepairing =
+                ledger.entries().stream()
+                        .anyMatch(entry ->
+                                entry.isOpen()
+                                        && Causes.isOutage(entry.code())
+                                        && !findings.mayLast(entry));
+        List<Condition> due = new ArrayList<>();
+        boolean isGathering = false;
+        for (Condition condition : admitted(ledger, findings, open)) {
+            String key = Causes.key(condition);
+            if (pending.containsKey(key) || isExplained(condition, open, isRepairing, nowNanos)) {
+                due.add(condition);
+                continue;
+            }
+            Sighting sighting = sightings.computeIfAbsent(key, _ -> new Sighting());
+            sighting.note(nowNanos);
+            if (sighting.isConfirmed() || findings.established().contains(key)) {
+                pending.put(key, EventRecorder.event(condition, 0));
+                due.add(condition);
+            } else {
+                isGathering = true;
+            }
+        }
+        return pending.isEmpty() || (isGathering && nowNanos - pendingSinceNanos < GATHER_NANOS_MAX)
+                ? List.of()
+                : withEnded(due);
+    }
+
+    /** The conditions that are not open, once each, as far as the limits allow. */
+    private List<Condition> admitted(Ledger ledger, Findings findings, Set<String> open) {
+        Map<String, Integer> counts = new HashMap<>();
+        Stream.concat(ledger.open().stream(), pending.values().stream())
+                .forEach(entry -> counts.merge(entry.code(), 1, Integer::sum));
+        int total = open.size() + pending.size();
+        Set<String> seen = new HashSet<>(open);
+        List<Condition> admitted = new ArrayList<>();
+        for (Condition condition : findings.wanted()) {
+            String key = Causes.key(condition);
+            if (!seen.add(key)) {
+                continue;
+            }
+            int count = counts.getOrDefault(condition.code(), 0);
+            if (pending.containsKey(key)) {
+                admitted.add(condition);
+            } else if (count < PER_CODE_MIN || (count < PER_CODE_MAX && total < OPEN_MAX)) {
+                admitted.add(condition);
+                counts.put(condition.code(), count + 1);
+                total++;
+            }
+        }
+        return admitted;
+    }
+
+    /** Such a warning causes no message, and goes with the next. */
+    private boolean isExplained(
+            Condition condition, Set<String> open, boolean isRepairing, long nowNanos) {
+        String key = Causes.key(condition);
+        if (!condition.severity().equals(Severity.WARNING.name())) {
+            return false;
+        }
+        if (open.contains(condition.cause())) {
+            explainedNanos.put(key, nowNanos);
+        } else if (isRepairing
+                && condition.cause() == null
+                && Causes.followsOutages(condition.code())) {
+            explainedNanos.putIfAbsent(key, nowNanos);
+        }
+        Long explained = explainedNanos.get(key);
+        return explained != null && nowNanos - explained < REPAIR_NANOS;
+    }
+
+    /** Adds what has ended before it could be sent: first, unless it is less severe. */
+    private List<Condition> withEnded(List<Condition> present) {
+        Set<String> keys = present.stream().map(Causes::key).collect(Collectors.toSet());
+        List<Condition> ended =
+                pending.values().stream()
+                        .filter(entry -> !keys.contains(entry.key()))
+                        .map(Onsets::ended)
+                        .toList();
+        List<Condition> all = new ArrayList<>(present);
+        all.addAll(
+                Causes.worst(ended).compareTo(Causes.worst(present)) >= 0 ? 0 : all.size(), ended);
+        return all;
+    }
+
+    private static Condition ended(ClusterEvent entry) {
+        return new Condition(
+                entry.code(),
+                (entry.isCritical() ? Severity.CRITICAL : Severity.WARNING).name(),
+                entry.subject(),
+                entry.message(),
+                "It is no longer observed.",
+                "check 'ashlar health' and 'ashlar events', and find out why it happened",
+                null,
+                null);
+    }
+}

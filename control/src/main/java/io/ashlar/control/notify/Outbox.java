@@ -1,0 +1,200 @@
+package io.ashlar.control.notify;
+
+import io.ashlar.metadata.health.NotificationChannel;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One channel's attempts to send: one at a time, and repeated at a suitable pace. Not thread-safe.
+ */
+final class Outbox {
+    private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
+    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long ATTEMPT_NANOS_MAX = TimeUnit.MINUTES.toNanos(3);
+
+    /** A message that may have arrived is repeated after this time, which doubles. */
+    private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private static final int DOUBLINGS_MAX = 7;
+    private static final long DEFERRED_NANOS_MAX = TimeUnit.HOURS.toNanos(4);
+    private static final int DEFERRED_MAX = 64;
+
+    /**
+     * @param retry what it repeats for a single recipient, if it does
+     */
+    private record Attempt(
+            Notice notice,
+            Courier.Delivery delivery,
+            long nanos,
+            long millis,
+            @Nullable Deferred retry) {}
+
+    /** A message that one recipient has yet to get. */
+    private record Deferred(String recipient, Notice notice, long nanos) {}
+
+    /** The end of an attempt to send a new message. */
+    record Result(Notice notice, Receipt receipt, long sentMillis) {}
+
+    private final Courier courier;
+    private final Deque<Deferred> deferred = new ArrayDeque<>();
+    private @Nullable Attempt attempt;
+    private @Nullable Result result;
+    private long settingsMillis;
+    private @Nullable Long failedNanos;
+    private Set<String> unconfirmed = Set.of();
+    private int repetitions;
+    private long deferredNanos;
+    private boolean isCaughtUp;
+
+    /** The problem of the last message, if deferred recipients were all of it. */
+    private String deferral = "";
+
+    Outbox(Courier courier) {
+        this.courier = courier;
+    }
+
+    /** Starts to send the message if the channel is ready for it, or else what was deferred. */
+    void offer(NotificationChannel channel, Notice notice, long nowNanos, long nowMillis) {
+        if (settingsMillis != channel.changedMillis()) {
+            settingsMillis = channel.changedMillis();
+            failedNanos = null;
+            deferred.clear();
+        }
+        deferred.removeIf(each -> nowNanos - each.nanos() > DEFERRED_NANOS_MAX);
+        if (attempt != null || result != null) {
+            return;
+        }
+        if (!notice.isEmpty() && isReadyFor(notice, nowNanos)) {
+            Set<String> behind = behind();
+            attempt =
+                    new Attempt(
+                            notice,
+                            courier.start(channel, notice, to -> !behind.contains(to)),
+                            nowNanos,
+                            nowMillis,
+                            null);
+        } else if (!deferred.isEmpty() && nowNanos - deferredNanos >= RETRY_NANOS) {
+            Deferred next = deferred.getFirst();
+            attempt =
+                    new Attempt(
+                            next.notice(),
+                            courier.start(channel, next.notice(), next.recipient()::equals),
+                            nowNanos,
+                            nowMillis,
+                            next);
+        }
+    }
+
+    /** The recipients whose earlier messages must come first. */
+    private Set<String> behind() {
+        return deferred.stream()
+                .map(Deferred::recipient)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private boolean isReadyFor(Notice notice, long nowNanos) {
+        long pause =
+                unconfirmed.containsAll(notice.changes())
+                        ? REPEAT_NANOS << Math.min(repetitions - 1, DOUBLINGS_MAX)
+                        : RETRY_NANOS;
+        return failedNanos == null || nowNanos - failedNanos >= pause;
+    }
+
+    /** Returns the same result until {@link #acknowledge}, and sends nothing meanwhile. */
+    Optional<Result> poll(String channel, Duration patience, long nowNanos)
+            throws InterruptedException {
+        Attempt running = attempt;
+        if (running != null) {
+            running.delivery()
+                    .await(running.nanos() == nowNanos ? patience : Duration.ZERO)
+                    .or(() ->
+                            nowNanos - running.nanos() >= ATTEMPT_NANOS_MAX
+                                    ? Optional.of(running.delivery().abort())
+                                    : Optional.empty())
+                    .ifPresent(receipt -> {
+                        attempt = null;
+                        if (!receipt.problem().isEmpty()) {
+                            LOG.warn(
+                                    "a message to channel {} was not delivered: {}",
+                                    channel,
+                                    receipt.problem());
+                        }
+                        Deferred retry = running.retry();
+                        if (retry == null) {
+                            onReceipt(running, receipt, nowNanos);
+                        } else {
+                            onRetried(retry, receipt, nowNanos);
+                        }
+                    });
+        }
+        return Optional.ofNullable(result);
+    }
+
+    private void onReceipt(Attempt ended, Receipt receipt, long nowNanos) {
+        boolean isUnconfirmed = receipt.status() == Receipt.Status.UNCONFIRMED;
+        failedNanos = receipt.isDelivered() ? null : nowNanos;
+        unconfirmed = isUnconfirmed ? ended.notice().changes() : Set.of();
+        repetitions = isUnconfirmed ? repetitions + 1 : 0;
+        Receipt reported = receipt;
+        if (receipt.isDelivered()) {
+            Set<String> waiting = behind();
+            if (!waiting.isEmpty() && receipt.problem().isEmpty()) {
+                reported =
+                        new Receipt(
+                                Receipt.Status.DELIVERED,
+                                "the server still defers " + String.join(", ", waiting),
+                                List.of(),
+                                false);
+            }
+            waiting.addAll(receipt.deferred());
+            waiting.stream()
+                    .limit(DEFERRED_MAX - deferred.size())
+                    .forEach(to -> deferred.add(new Deferred(to, ended.notice(), nowNanos)));
+            deferredNanos = nowNanos;
+        }
+        isCaughtUp = false;
+        deferral = reported.isDelivered() && !reported.isAnyRejected() ? reported.problem() : "";
+        result = new Result(ended.notice(), reported, ended.millis());
+    }
+
+    /** After a failure, other recipients get their turn. */
+    private void onRetried(Deferred retry, Receipt receipt, long nowNanos) {
+        if (receipt.status() == Receipt.Status.FAILED) {
+            List<Deferred> same =
+                    deferred.stream()
+                            .filter(each -> each.recipient().equals(retry.recipient()))
+                            .toList();
+            deferred.removeAll(same);
+            deferred.addAll(same);
+            deferredNanos = nowNanos;
+        } else {
+            deferred.remove(retry);
+            isCaughtUp = deferred.isEmpty();
+        }
+    }
+
+    void acknowledge() {
+        result = null;
+    }
+
+    /** Whether the error was about deferred recipients, who have got their messages by now. */
+    boolean hasOvercome(String error) {
+        return isCaughtUp && deferred.isEmpty() && error.equals(deferral);
+    }
+
+    void close() {
+        if (attempt != null) {
+            attempt.delivery().abort();
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.ashlar.control.notify;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.api.Schemas.QuorumNotice;
+import io.ashlar.api.Schemas.QuorumReport;
+import io.ashlar.common.NodeId;
+import io.ashlar.control.checks.HealthCode;
+import io.ashlar.control.checks.Subjects;
+import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.Peers;
+import io.ashlar.control.health.EventRecorder;
+import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.health.ClusterEvent;
+import io.ashlar.metadata.health.NotificationChannel;
+import io.ashlar.metadata.state.ControlState;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Reports a lost quorum, which no leader can. The server with the lowest id that answers sends the
+ * message, and the others do in turn if it has not. They copy its record, and add it to the control
+ * state when there is a leader again, which then resolves it. Not thread-safe.
+ */
+final class QuorumWatch {
+    private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(90);
+
+    /** How long the last known state is trusted to say that a channel knows of the loss. */
+    private static final long TRUST_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+    /** How long a leader tries to find out whether its own gap was the whole cluster's. */
+    private static final long INQUIRY_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+    private final ControlAccess control;
+    private final LocalNode local;
+    private final Peers peers;
+    private final LocalMemory memory;
+    private Sighting loss = new Sighting();
+    private long unconfirmedNanos;
+
+    /** A time in which a majority of the voters had no leader, and the channels that know of it. */
+    record Outage(long fromMillis, long untilMillis, Set<String> notified) {
+        ClusterEvent toPending() {
+            return new ClusterEvent(
+                    HealthCode.NO_QUORUM.name(),
+                    Subjects.CLUSTER,
+                    true,
+                    "the cluster was down or had no majority, from about %s to %s"
+                            .formatted(
+                                    Instant.ofEpochSecond(fromMillis / 1000),
+                                    Instant.ofEpochSecond(untilMillis / 1000)),
+                    0,
+                    0);
+        }
+    }
+
+    QuorumWatch(ControlAccess control, LocalNode local, Peers peers, LocalMemory memory) {
+        this.control = control;
+        this.local = local;
+        this.peers = peers;
+        this.memory = memory;
+    }
+
+    /**
+     * Notes a round without a leader. Returns the condition if it is this node's turn to send it.
+     */
+    Optional<Condition> observe(long nowNanos) {
+        NodeId self = local.self().node();
+        List<NodeRecord> others = memory.roster.others(self);
+        Map<NodeId, Schemas.Local> answers = peers.ask(others);
+        if (answers.values().stream().anyMatch(Schemas.Local::inTouch)) {
+            unconfirmedNanos = nowNanos;
+            return Optional.empty(); // the leader reports this node
+        }
+        List<NodeRecord> answering =
+                others.stream().filter(node -> answers.containsKey(node.id())).toList();
+        peers.get(answering, QuorumReport.class).values().stream()
+                .flatMap(report -> report.notices().stream())
+                .filter(notice ->
+                        notice.sentMillis() >= memory.contactMillis()) // not one of an earlier loss
+                .forEach(notice -> memory.notices.putIfAbsent(notice.channel(), notice));
+        if (!loss.isConfirmed() || loss.isStale(nowNanos)) {
+            unconfirmedNanos = nowNanos;
+        }
+        loss.note(nowNanos);
+        long rank =
+                answers.keySet().stream()
+                        .filter(node ->
+                                node.value() < self.value() && !memory.roster.isWitness(node))
+                        .count();
+        if (!loss.isConfirmed()
+                || nowNanos - unconfirmedNanos < rank * TURN_NANOS
+                || memory.roster.isMuted(Subjects.node(self.value()), control.env().millis())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                HealthCode.NO_QUORUM.about(
+                        Subjects.node(self.value()),
+                        "node "
+                                + self.value()
+                                + " has no contact with a Raft leader"
+                                + silent(others, answers.keySet()),
+                        HealthCode.NO_QUORUM_REMEDY));
+    }
+
+    private static String silent(List<NodeRecord> others, Set<NodeId> answering) {
+        List<String> ids =
+                others.stream()
+                        .map(NodeRecord::id)
+                        .filter(id -> !answering.contains(id))
+                        .map(id -> Integer.toString(id.value()))
+                        .toList();
+        return switch (ids.size()) {
+            case 0 -> "";
+            case 1 -> ", and node " + ids.getFirst() + " does not answer";
+            default -> ", and nodes " + String.join(", ", ids) + " do not answer";
+        };
+    }
+
+    boolean isNotified(Roster.Channel channel, long nowMillis) {
+        return memory.notices.containsKey(channel.name())
+                || (channel.knowsOfLoss()
+                        && Math.abs(nowMillis - memory.contactMillis()) < TRUST_MILLIS);
+    }
+
+    void onDelivered(String channel, Outbox.Result result) {
+        ClusterEvent event =
+                EventRecorder.event(result.notice().raised().getFirst(), result.sentMillis());
+        memory.notices.put(
+                channel,
+                new QuorumNotice(channel, event.subject(), event.message(), event.beganMillis()));
+    }
+
+    /**
+     * Notes a round with a leader, and adds the records to the control state. Each is dropped a
+     * round later, because the leader may overwrite the channel's entries at the same moment.
+     */
+    void handOver(long nowNanos) {
+        unconfirmedNanos = nowNanos;
+        for (QuorumNotice notice : List.copyOf(memory.notices.values())) {
+            loss = new Sighting();
+            ControlState state = control.current();
+            NotificationChannel channel = state.administration().channels().get(notice.channel());
+            Ledger ledger = Ledger.of(state, notice.channel());
+            var event =
+                    new ClusterEvent(
+                            HealthCode.NO_QUORUM.name(),
+                            notice.subject(),
+                            true,
+                            notice.message(),
+                            notice.sentMillis(),
+                            0);
+            if (channel == null || ledger.covers(event)) {
+                memory.notices.remove(notice.channel());
+            } else {
+                ledger.withOpen(List.of(event)).record(control, channel.name(), channel.error());
+            }
+        }
+    }
+
+    /** For the leader: the time that the last gaps of all nodes that answer have in common. */
+    Optional<Outage> recentOutage(long nowMillis) {
+        QuorumReport own = memory.report();
+        Long regained = own.regainedMillis();
+        if (regained == null || regained > nowMillis || nowMillis - regained > INQUIRY_MILLIS) {
+            return Optional.empty();
+        }
+        NodeId self = local.self().node();
+        Map<NodeId, QuorumReport> reports =
+                new TreeMap<>(peers.get(memory.roster.others(self), QuorumReport.class));
+        reports.put(self, own);
+        Set<NodeId> voters = local.voters();
+        long from =
+                reports.values().stream()
+                        .mapToLong(report -> Objects.requireNonNullElse(report.lostMillis(), 0L))
+                        .max()
+                        .orElseThrow();
+        long until =
+                reports.values().stream()
+                        .mapToLong(
+                                report -> Objects.requireNonNullElse(report.regainedMillis(), 0L))
+                        .min()
+                        .orElseThrow();
+        if (until - from < LocalMemory.GAP_MILLIS_MIN
+                || memory.roster.isMuted(Subjects.CLUSTER, until)
+                || 2 * voters.stream().filter(reports::containsKey).count() <= voters.size()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Outage(
+                        from,
+                        until,
+                        reports.values().stream()
+                                .flatMap(report -> report.notices().stream())
+                                .map(QuorumNotice::channel)
+                                .collect(Collectors.toSet())));
+    }
+}

@@ -1,0 +1,238 @@
+package io.ashlar.http.notify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.api.Schemas.Condition;
+import io.ashlar.control.checks.HealthCode;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/** Messages over real sockets: their forms and sizes, partial failures, and the reasons given. */
+class DeliveryTest {
+    private static final String ADDRESSES =
+            "'from': 'ashlar@example.com', 'to': ['a@example.com', 'b@example.com']";
+    private static final Condition FAULT =
+            HealthCode.JOB_FAILED.about("job/1", "job 1 has failed", "check");
+
+    @TempDir private Path directory;
+    private final Webhook webhook = new Webhook();
+    private MailServer mail;
+    private NotifyingCluster cluster;
+
+    @BeforeEach
+    void start() throws Exception {
+        mail = new MailServer();
+        cluster = new NotifyingCluster(directory, 3);
+    }
+
+    @AfterEach
+    void stop() {
+        webhook.close();
+        mail.close();
+    }
+
+    private void mailFault(int rounds) {
+        cluster.setChannel("ops", mail.url(), ADDRESSES + ", 'noTls': true");
+        cluster.conditions.add(FAULT);
+        cluster.pass(rounds);
+    }
+
+    @Test
+    void aRefusedRecipientSilencesNoOther() {
+        mail.refusals.put("a@example.com", 550);
+        mailFault(30);
+        assertThat(mail.recipients).containsExactly("b@example.com");
+        assertThat(cluster.health())
+                .contains("NOTIFICATION_FAILED", "a@example.com", "550 not this one");
+        assertThat(cluster.test("ops")).contains("not_delivered", "a@example.com");
+        mail.refusals.clear();
+        assertThat(cluster.test("ops") + cluster.health())
+                .doesNotContain("not_delivered", "NOTIFICATION_FAILED");
+    }
+
+    @Test
+    void aDeferredRecipientGetsItsMessagesLaterAndInOrder() {
+        mail.refusals.put("a@example.com", 450);
+        mailFault(12);
+        cluster.conditions.clear();
+        cluster.pass(12);
+        assertThat(mail.recipients).containsExactly("b@example.com", "b@example.com");
+        mail.refusals.clear();
+        cluster.pass(30);
+        assertThat(mail.recipients)
+                .containsExactly(
+                        "b@example.com", "b@example.com", "a@example.com", "a@example.com");
+        assertThat(mail.lastMail).contains("RESOLVED JOB_FAILED");
+        assertThat(cluster.health()).doesNotContain("NOTIFICATION_FAILED");
+    }
+
+    @Test
+    void aMailThatAllRecipientsRefuseIsRetried() {
+        mail.refusals.putAll(Map.of("a@example.com", 550, "b@example.com", 450));
+        mailFault(12);
+        mail.refusals.clear();
+        cluster.pass(30);
+        assertThat(mail.recipients).containsExactly("a@example.com", "b@example.com");
+    }
+
+    @Test
+    @Tag("long")
+    void aServerThatTakesTenSecondsGetsTheMailOnce() {
+        mail.delay = Duration.ofSeconds(10);
+        mailFault(12);
+        assertThat(mail.recipients).hasSize(2);
+    }
+
+    @Test
+    void aMailWithoutAReplyIsNotRepeatedEveryMinute() {
+        mail.hangsUp = true;
+        mailFault(50);
+        assertThat(mail.recipients).hasSize(2);
+        assertThat(cluster.health()).contains("may have arrived");
+    }
+
+    @Test
+    void mailLogsInWithAnOAuthToken() throws Exception {
+        webhook.status = 200;
+        webhook.answer =
+                "{\"access_token\": \"%s\", \"token_type\": \"Bearer\"}"
+                        .formatted(MailServer.TOKEN);
+        cluster.setChannel(
+                "ops",
+                mail.url(),
+                "%s, %s, 'oauthTokenUrl': '%s', 'oauthClientId': 'app', 'oauthClientSecret': 's3&cret'"
+                        .formatted(ADDRESSES, mail.trust(), webhook.url()));
+        assertThat(cluster.test("ops")).doesNotContain("not_delivered");
+        assertThat(webhook.lastBody)
+                .contains(
+                        "grant_type=client_credentials",
+                        "client_id=app",
+                        "client_secret=s3%26cret",
+                        "outlook.office365.com");
+        assertThat(mail.logins).singleElement().asString().startsWith("user=ashlar@example.com");
+        assertThat(mail.recipients).hasSize(2);
+
+        webhook.status = 401;
+        webhook.answer =
+                "{\"error\": \"invalid_client\", \"error_description\": \"s3&cret has expired\"}";
+        assertThat(cluster.test("ops"))
+                .contains("invalid_client", "has expired")
+                .doesNotContain("s3&cret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'oauthClientId': 'app'",
+                "'oauthTokenUrl': 'http://login.example.com/', 'oauthClientId': 'app', 'oauthClientSecret': 's'",
+                "'oauthTokenUrl': 'http://127.0.0.1:1/', 'oauthClientId': 'app', 'oauthClientSecret': 's', 'noTls': true",
+                "'oauthTokenUrl': 'http://127.0.0.1:1/', 'oauthClientId': 'app', 'oauthClientSecret': 's', 'user': 'u', 'passwordSecret': 'p'",
+                "'kind': 'teams'"
+            })
+    void contradictorySettingsAreRefused(String fields) {
+        assertThat(cluster.trySetChannel("ops", mail.url(), ADDRESSES + ", " + fields).status())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void failuresAreDescribedInWords() throws Exception {
+        assertReason("http://127.0.0.1:1/secret-path", "", "127.0.0.1:1 refuses the connection");
+        assertReason("smtp://127.0.0.1:1", ADDRESSES, "127.0.0.1:1 refuses the connection");
+        assertReason(mail.url(), ADDRESSES, "is not from a trusted CA");
+        assertReason(
+                mail.url().replace("127.0.0.1", "localhost"),
+                ADDRESSES + ", " + mail.trust(),
+                "is for another name");
+        assertReason(mail.url().replace("smtp:", "smtps:"), ADDRESSES, "does not speak TLS");
+        assertReason(
+                mail.url(),
+                ADDRESSES + ", 'user': 'u', 'passwordSecret': 'p', " + mail.trust(),
+                "refuses the login");
+        webhook.status = 401;
+        assertReason(webhook.url(), "", "HTTP 401");
+        webhook.status = 302;
+        assertReason(webhook.url(), "", "redirect");
+    }
+
+    private void assertReason(String url, String fields, String words) {
+        cluster.setChannel("ops", url, fields);
+        assertThat(cluster.test("ops"))
+                .contains(words)
+                .doesNotContain("Exception", "java.", "secret-path");
+    }
+
+    @Test
+    void slackGetsText() {
+        cluster.setChannel("ops", webhook.url(), "'slack': true");
+        cluster.test("ops");
+        assertThat(webhook.received.getFirst().path("text").asString())
+                .contains("test of channel ops");
+    }
+
+    private void raiseMany() {
+        for (HealthCode code :
+                List.of(HealthCode.DISK_HOT, HealthCode.DISK_WORN, HealthCode.JOB_FAILED)) {
+            IntStream.range(0, 24)
+                    .forEach(i ->
+                            cluster.conditions.add(
+                                    code.about(
+                                            "job/" + i,
+                                            "@everyone ``` " + "\u20ac<".repeat(1000),
+                                            "check")));
+        }
+        cluster.conditions.add(
+                HealthCode.RESTORE_STALLED.about(
+                        "volume/db", "volume db waits", "check the image"));
+        cluster.pass(6);
+    }
+
+    private JsonNode largeMessage(String fields) {
+        cluster.setChannel("ops", webhook.url(), fields);
+        raiseMany();
+        assertThat(webhook.lastBody)
+                .contains("volume db waits", "check the image", "more; see 'ashlar health'");
+        return webhook.received.getFirst();
+    }
+
+    @Test
+    void slackGetsNoMoreThanItShows() {
+        assertThat(largeMessage("'slack': true").path("text").asString())
+                .hasSizeLessThan(40_000)
+                .doesNotContain("<");
+    }
+
+    @Test
+    void discordGetsAtMostTwoThousandCharactersAndNoMentions() {
+        JsonNode message = largeMessage("'kind': 'discord'");
+        assertThat(message.path("content").asString()).hasSizeLessThanOrEqualTo(2000);
+        assertThat(message.at("/allowed_mentions/parse")).hasToString("[]");
+    }
+
+    @Test
+    void teamsGetsAnAdaptiveCardOfLessThan28Kilobytes() {
+        JsonNode message = largeMessage("'kind': 'teams'");
+        assertThat(message.at("/attachments/0/contentType").asString())
+                .isEqualTo("application/vnd.microsoft.card.adaptive");
+        assertThat(message.at("/attachments/0/content/type").asString()).isEqualTo("AdaptiveCard");
+        assertThat(webhook.lastBody.getBytes(StandardCharsets.UTF_8).length).isLessThan(28_000);
+    }
+
+    @Test
+    void aMailHasALimitedSize() {
+        cluster.setChannel("ops", mail.url(), ADDRESSES + ", 'noTls': true");
+        raiseMany();
+        assertThat(mail.lastMail.length()).isBetween(1000, 200 << 10);
+    }
+}
