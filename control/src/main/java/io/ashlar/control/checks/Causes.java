@@ -152,7 +152,8 @@ public final class Causes {
             case "NODE_SLOW", "QUORUM_AT_RISK" ->
                     first(subject, NODE_DOWN, NODE_STALLED, NODE_OUT_OF_TOUCH);
             case "DEVICE_SLOW" -> first(subject, DEVICE_FAILED, DEVICE_HUNG);
-            case "DEVICE_HUNG" -> first(subject, DEVICE_FAILED);
+            case "DEVICE_HUNG", "DISK_FAILING", "DISK_WORN" ->
+                    first(subject.replaceFirst("^(device/[^/]*)/.*", "$1"), DEVICE_FAILED);
             case "BACKGROUND_WRITES_STOPPED" -> first(subject, DEVICE_FULL);
             case "LINK_LOST", "LINK_SLOW" ->
                     nodesOf(subject).stream()

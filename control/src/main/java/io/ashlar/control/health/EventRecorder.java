@@ -4,7 +4,6 @@ import io.ashlar.api.Schemas.Condition;
 import io.ashlar.control.checks.ClusterSurvey;
 import io.ashlar.control.checks.HealthChecks;
 import io.ashlar.control.checks.Severity;
-import io.ashlar.control.checks.Subjects;
 import io.ashlar.control.cluster.ClusterOperations;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.tasks.Task;
@@ -16,11 +15,10 @@ import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /** On the Raft leader, runs the health checks and records each change in the {@link EventLog}. */
 public final class EventRecorder {
@@ -68,11 +66,10 @@ public final class EventRecorder {
                 .filter(condition -> !condition.severity().equals(Severity.INFO.name()))
                 .map(condition -> event(condition, survey.nowMillis()))
                 .forEach(event -> reported.putIfAbsent(event.key(), event));
-        Set<String> unknown = silentSubjects(survey);
+        Predicate<ClusterEvent> isUnknown = isUnknown(survey);
         Map<String, ClusterEvent> present = new LinkedHashMap<>();
         log.open().stream()
-                .filter(event ->
-                        reported.containsKey(event.key()) || unknown.contains(event.subject()))
+                .filter(event -> reported.containsKey(event.key()) || isUnknown.test(event))
                 .forEach(event -> present.put(event.key(), event));
         reported.forEach(present::putIfAbsent);
         Map<String, Integer> counts = new HashMap<>();
@@ -82,18 +79,30 @@ public final class EventRecorder {
                 .toList();
     }
 
-    /** A failed disk is not repaired because its node has stopped reporting it. */
-    public static Set<String> silentSubjects(ClusterSurvey survey) {
-        Set<String> subjects = new HashSet<>();
-        for (NodeRecord node : survey.state().nodes().values()) {
-            if (!survey.answers().containsKey(node.id())) {
-                subjects.add(Subjects.node(node.id().value()));
-                node.deviceBytes()
-                        .keySet()
-                        .forEach(device -> subjects.add("device/" + device.value()));
-            }
-        }
-        return subjects;
+    /**
+     * Whether only a node that does not answer could say that an event has ended. A failed device
+     * is no longer registered, so its node is taken from the message.
+     */
+    public static Predicate<ClusterEvent> isUnknown(ClusterSurvey survey) {
+        List<NodeRecord> silent =
+                survey.state().nodes().values().stream()
+                        .filter(node -> !survey.answers().containsKey(node.id()))
+                        .toList();
+        return event -> silent.stream().anyMatch(node -> concerns(event, node));
+    }
+
+    private static boolean concerns(ClusterEvent event, NodeRecord node) {
+        String id = Integer.toString(node.id().value());
+        String[] parts = event.subject().split("/", -1);
+        return switch (parts[0]) {
+            case "node" -> parts[1].equals(id);
+            case "link" -> List.of(parts[1].split("-", -1)).contains(id);
+            case "device" ->
+                    event.message().startsWith("node " + id + ":")
+                            || node.devices().stream()
+                                    .anyMatch(device -> device.value().toString().equals(parts[1]));
+            default -> false;
+        };
     }
 
     public static ClusterEvent event(Condition condition, long millis) {

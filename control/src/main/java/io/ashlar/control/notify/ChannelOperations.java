@@ -102,11 +102,13 @@ public final class ChannelOperations {
                                 List.of()),
                         _ -> true);
         try {
-            String problem = delivery.await(TEST_TIMEOUT).orElseGet(delivery::abort).problem();
-            if (!problem.isEmpty()) {
+            Receipt receipt = delivery.await(TEST_TIMEOUT).orElseGet(delivery::abort);
+            if (!receipt.problem().isEmpty()) {
                 throw ControlException.conflict(
                         "not_delivered",
-                        "the message was not delivered: " + problem,
+                        "the message was not delivered"
+                                + (receipt.isDelivered() ? " to everybody: " : ": ")
+                                + receipt.problem(),
                         "check the address, the login and the CA certificate");
             }
         } catch (InterruptedException _) {

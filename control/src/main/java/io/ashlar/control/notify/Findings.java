@@ -10,6 +10,7 @@ import io.ashlar.metadata.health.ClusterEvent;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -17,14 +18,14 @@ import java.util.stream.Collectors;
  *
  * @param wanted those that need attention, causes first
  * @param present all that were reported, muted ones too
- * @param silentSubjects the nodes that did not answer, and their devices
+ * @param isUnknown whether an entry is about a node that did not answer
  * @param established those that the event log has had for some rounds, perhaps by another leader
  */
 record Findings(
         List<Condition> wanted,
         Set<String> present,
         Set<String> muted,
-        Set<String> silentSubjects,
+        Predicate<ClusterEvent> isUnknown,
         Set<String> established) {
     private static final long ESTABLISHED_MILLIS = TimeUnit.SECONDS.toMillis(20);
 
@@ -40,7 +41,7 @@ record Findings(
                         .filter(each -> each.mutedUntil() != null)
                         .map(Causes::key)
                         .collect(Collectors.toSet()),
-                EventRecorder.silentSubjects(survey),
+                EventRecorder.isUnknown(survey),
                 survey.state().administration().eventLog().open().stream()
                         .filter(event ->
                                 survey.nowMillis() - event.beganMillis() >= ESTABLISHED_MILLIS)
@@ -54,13 +55,13 @@ record Findings(
                 wanted.stream().filter(each -> !each.subject().equals("channel/" + name)).toList(),
                 present,
                 muted,
-                silentSubjects,
+                isUnknown,
                 established);
     }
 
     /** A silent node's conditions are unknown. A leader, though, proves that there is a quorum. */
     boolean mayLast(ClusterEvent entry) {
         return present.contains(entry.key())
-                || (silentSubjects.contains(entry.subject()) && !Ledger.isQuorumLoss(entry));
+                || (isUnknown.test(entry) && !Ledger.isQuorumLoss(entry));
     }
 }

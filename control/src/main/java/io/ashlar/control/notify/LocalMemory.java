@@ -3,6 +3,7 @@ package io.ashlar.control.notify;
 import io.ashlar.api.Schemas.QuorumNotice;
 import io.ashlar.api.Schemas.QuorumReport;
 import io.ashlar.common.Reason;
+import io.ashlar.common.Scheduler;
 import io.ashlar.common.files.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +35,7 @@ final class LocalMemory {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalMemory.class);
     private static final int VERSION = 1;
+    private static final long WRITE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final JsonMapper JSON =
             JsonMapper.builder()
@@ -44,6 +51,8 @@ final class LocalMemory {
     record Contents(
             int version, Roster roster, long contactMillis, Gap gap, List<QuorumNotice> notices) {}
 
+    private final Scheduler clock;
+
     Roster roster = Roster.EMPTY;
 
     /** Reports of a lost quorum that the control state does not have yet, by channel. */
@@ -53,10 +62,17 @@ final class LocalMemory {
     private @Nullable Long contactNanos;
     private Gap gap = new Gap(0, 0);
     private @Nullable Path file;
-    private @Nullable Contents saved;
+    private volatile @Nullable Contents saved;
+    private Future<?> writing = CompletableFuture.completedFuture(null);
+    private long interruptedNanos;
     private long savedNanos;
-    private boolean isFailing;
+    private volatile boolean isFailing;
     private volatile QuorumReport report = new QuorumReport(null, null, List.of());
+
+    LocalMemory(Scheduler clock) {
+        this.clock = clock;
+        interruptedNanos = clock.nanos();
+    }
 
     void load(Path path) {
         file = path;
@@ -85,6 +101,11 @@ final class LocalMemory {
         return report;
     }
 
+    /** When this process started, or was last in a gap. */
+    long interruptedNanos() {
+        return interruptedNanos;
+    }
+
     long contactMillis() {
         return contactMillis;
     }
@@ -97,6 +118,7 @@ final class LocalMemory {
                         : nowMillis - TimeUnit.NANOSECONDS.toMillis(nowNanos - contactNanos);
         if (fromMillis != 0 && nowMillis - fromMillis >= GAP_MILLIS_MIN) {
             gap = new Gap(fromMillis, nowMillis);
+            interruptedNanos = nowNanos;
         }
         if (isInTouch) {
             contactNanos = nowNanos;
@@ -104,8 +126,11 @@ final class LocalMemory {
         }
     }
 
-    /** Writes changes at once, and the mere passing of time only now and then. */
-    void save(long nowNanos) {
+    /**
+     * Writes changes at once, and the mere passing of time only now and then. Another thread
+     * writes, because a disk that hangs must not stop the alarms.
+     */
+    void save(long nowNanos) throws InterruptedException {
         notices.keySet().retainAll(roster.channels().stream().map(Roster.Channel::name).toList());
         publish();
         var contents = new Contents(VERSION, roster, contactMillis, gap, report.notices());
@@ -117,19 +142,33 @@ final class LocalMemory {
                 !roster.channels().isEmpty()
                         && nowNanos - savedNanos >= SAVE_NANOS
                         && !contents.equals(saved);
-        if (file == null || !(isChanged || isOld)) {
+        Path path = file;
+        if (path == null || !(isChanged || isOld) || !writing.isDone()) {
             return;
         }
+        savedNanos = nowNanos;
+        var task = new FutureTask<Void>(() -> write(path, contents), null);
+        writing = task;
+        clock.platformThreads("notification-file").newThread(task).start();
         try {
-            DurableFile.write(file, JSON.writeValueAsBytes(contents), DurableFile.PRIVATE);
+            clock.get(task, WRITE_WAIT_NANOS);
+        } catch (TimeoutException _) {
+            // It goes on in the background.
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    private void write(Path path, Contents contents) {
+        try {
+            DurableFile.write(path, JSON.writeValueAsBytes(contents), DurableFile.PRIVATE);
             saved = contents;
-            savedNanos = nowNanos;
             isFailing = false;
         } catch (IOException e) {
             if (!isFailing) {
                 LOG.warn(
                         "{} cannot be written ({}); after a restart, this node may not report a lost quorum",
-                        file,
+                        path,
                         Reason.of(e));
             }
             isFailing = true;

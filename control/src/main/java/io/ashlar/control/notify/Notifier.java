@@ -35,7 +35,7 @@ public final class Notifier {
     private final ClusterOperations cluster;
     private final LocalNode local;
     private final Courier courier;
-    private final LocalMemory memory = new LocalMemory();
+    private final LocalMemory memory;
     private final QuorumWatch quorum;
     private final Map<String, Line> lines = new TreeMap<>();
 
@@ -64,6 +64,7 @@ public final class Notifier {
         this.cluster = cluster;
         this.local = local;
         this.courier = courier;
+        memory = new LocalMemory(control.env().clock());
         quorum = new QuorumWatch(control, local, peers, memory);
     }
 
@@ -160,7 +161,7 @@ public final class Notifier {
 
     private void offerAsLeader(long nowNanos) throws InterruptedException {
         ClusterSurvey survey = cluster.survey(control.newest());
-        Optional<QuorumWatch.Outage> outage = quorum.recentOutage(survey.nowMillis());
+        Optional<QuorumWatch.Outage> outage = quorum.recentOutage(nowNanos, survey.nowMillis());
         if (Thread.interrupted()) {
             throw new InterruptedException(); // the survey lacks answers
         }
@@ -203,7 +204,7 @@ public final class Notifier {
         var notice =
                 new Notice(
                         memory.roster.cluster(),
-                        line.onsets.due(ledger, findings, nowNanos),
+                        line.onsets.due(ledger, findings, nowNanos, millis),
                         line.endings.due(ledger, findings, nowNanos, millis));
         if (!Set.copyOf(stored.pending()).equals(Set.copyOf(line.onsets.pending()))) {
             ledger(channel.name())

@@ -2,6 +2,7 @@ package io.ashlar.control.notify;
 
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.control.checks.Causes;
+import io.ashlar.control.checks.HealthCode;
 import io.ashlar.control.checks.Severity;
 import io.ashlar.control.health.EventRecorder;
 import io.ashlar.metadata.health.ClusterEvent;
@@ -28,11 +29,14 @@ final class Onsets {
     /** How long a warning may outlast the outage that explains it, before it is reported itself. */
     private static final long REPAIR_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** These limits bound the control state. The first few of each code are always admitted. */
+    /** These limits bound the control state. The last applies only to ordinary warnings. */
     private static final int PER_CODE_MIN = 3;
 
     private static final int PER_CODE_MAX = 24;
     private static final int OPEN_MAX = 128;
+
+    /** This many open conditions do not count while they are muted. */
+    private static final int MUTED_MAX = 256;
 
     private final Map<String, Sighting> sightings = new HashMap<>();
 
@@ -49,7 +53,7 @@ final class Onsets {
     }
 
     /** Notes one round, and returns what is due, causes first. */
-    List<Condition> due(Ledger ledger, Findings findings, long nowNanos) {
+    List<Condition> due(Ledger ledger, Findings findings, long nowNanos, long nowMillis) {
         Set<String> open =
                 ledger.open().stream().map(ClusterEvent::key).collect(Collectors.toSet());
         if (ledger.hasHistory()) {
@@ -71,11 +75,19 @@ final class Onsets {
                                 entry.isOpen()
                                         && Causes.isOutage(entry.code())
                                         && !findings.mayLast(entry));
+        Set<String> recent =
+                ledger.open().stream()
+                        .filter(entry ->
+                                Math.abs(nowMillis - entry.beganMillis())
+                                        < TimeUnit.NANOSECONDS.toMillis(REPAIR_NANOS))
+                        .map(ClusterEvent::key)
+                        .collect(Collectors.toCollection(HashSet::new));
         List<Condition> due = new ArrayList<>();
         boolean isGathering = false;
         for (Condition condition : admitted(ledger, findings, open)) {
             String key = Causes.key(condition);
-            if (pending.containsKey(key) || isExplained(condition, open, isRepairing, nowNanos)) {
+            if (pending.containsKey(key)
+                    || isExplained(condition, open, recent, isRepairing, nowNanos)) {
                 due.add(condition);
                 continue;
             }
@@ -96,9 +108,16 @@ final class Onsets {
     /** The conditions that are not open, once each, as far as the limits allow. */
     private List<Condition> admitted(Ledger ledger, Findings findings, Set<String> open) {
         Map<String, Integer> counts = new HashMap<>();
+        Set<String> uncounted =
+                open.stream()
+                        .filter(findings.muted()::contains)
+                        .sorted()
+                        .limit(MUTED_MAX)
+                        .collect(Collectors.toSet());
         Stream.concat(ledger.open().stream(), pending.values().stream())
+                .filter(entry -> !uncounted.contains(entry.key()))
                 .forEach(entry -> counts.merge(entry.code(), 1, Integer::sum));
-        int total = open.size() + pending.size();
+        int total = open.size() - uncounted.size() + pending.size();
         Set<String> seen = new HashSet<>(open);
         List<Condition> admitted = new ArrayList<>();
         for (Condition condition : findings.wanted()) {
@@ -109,7 +128,8 @@ final class Onsets {
             int count = counts.getOrDefault(condition.code(), 0);
             if (pending.containsKey(key)) {
                 admitted.add(condition);
-            } else if (count < PER_CODE_MIN || (count < PER_CODE_MAX && total < OPEN_MAX)) {
+            } else if (count < PER_CODE_MAX
+                    && (count < PER_CODE_MIN || total < OPEN_MAX || isUrgent(condition))) {
                 admitted.add(condition);
                 counts.put(condition.code(), count + 1);
                 total++;
@@ -118,14 +138,29 @@ final class Onsets {
         return admitted;
     }
 
-    /** Such a warning causes no message, and goes with the next. */
+    /**
+     * Such a warning causes no message, and goes with the next. Redundancy that is lost long after
+     * an outage began, or down to the last replica, is news.
+     *
+     * @param recent the open conditions that were sent in the last minutes
+     */
     private boolean isExplained(
-            Condition condition, Set<String> open, boolean isRepairing, long nowNanos) {
+            Condition condition,
+            Set<String> open,
+            Set<String> recent,
+            boolean isRepairing,
+            long nowNanos) {
         String key = Causes.key(condition);
-        if (!condition.severity().equals(Severity.WARNING.name())) {
+        if (!condition.severity().equals(Severity.WARNING.name())
+                || (condition.code().equals(HealthCode.LAST_REPLICA.name())
+                        && condition.cause() != null)) {
             return false;
         }
-        if (open.contains(condition.cause())) {
+        boolean isNews =
+                Causes.followsOutages(condition.code())
+                        && !recent.contains(condition.cause())
+                        && !explainedNanos.containsKey(key);
+        if (open.contains(condition.cause()) && !isNews) {
             explainedNanos.put(key, nowNanos);
         } else if (isRepairing
                 && condition.cause() == null
@@ -134,6 +169,11 @@ final class Onsets {
         }
         Long explained = explainedNanos.get(key);
         return explained != null && nowNanos - explained < REPAIR_NANOS;
+    }
+
+    private static boolean isUrgent(Condition condition) {
+        return Causes.isOutage(condition.code())
+                || condition.severity().equals(Severity.CRITICAL.name());
     }
 
     /** Adds what has ended before it could be sent: first, unless it is less severe. */

@@ -1,5 +1,7 @@
 package io.ashlar.control.notify;
 
+import io.ashlar.control.checks.Causes;
+import io.ashlar.control.checks.Severity;
 import io.ashlar.metadata.health.NotificationChannel;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,7 +27,8 @@ final class Outbox {
     /** A message that may have arrived is repeated after this time, which doubles. */
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    private static final int DOUBLINGS_MAX = 7;
+    private static final int DOUBLINGS_MAX = 4;
+    private static final int CRITICAL_DOUBLINGS_MAX = 2;
     private static final long DEFERRED_NANOS_MAX = TimeUnit.HOURS.toNanos(4);
     private static final int DEFERRED_MAX = 64;
 
@@ -103,9 +106,13 @@ final class Outbox {
     }
 
     private boolean isReadyFor(Notice notice, long nowNanos) {
+        int doublingsMax =
+                Causes.worst(notice.raised()) == Severity.CRITICAL
+                        ? CRITICAL_DOUBLINGS_MAX
+                        : DOUBLINGS_MAX;
         long pause =
                 unconfirmed.containsAll(notice.changes())
-                        ? REPEAT_NANOS << Math.min(repetitions - 1, DOUBLINGS_MAX)
+                        ? REPEAT_NANOS << Math.min(repetitions - 1, doublingsMax)
                         : RETRY_NANOS;
         return failedNanos == null || nowNanos - failedNanos >= pause;
     }
@@ -124,10 +131,7 @@ final class Outbox {
                     .ifPresent(receipt -> {
                         attempt = null;
                         if (!receipt.problem().isEmpty()) {
-                            LOG.warn(
-                                    "a message to channel {} was not delivered: {}",
-                                    channel,
-                                    receipt.problem());
+                            LOG.warn("sending to channel {}: {}", channel, receipt.problem());
                         }
                         Deferred retry = running.retry();
                         if (retry == null) {

@@ -16,6 +16,7 @@ import io.ashlar.metadata.health.ClusterEvent;
 import io.ashlar.metadata.health.NotificationChannel;
 import io.ashlar.metadata.state.ControlState;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -166,41 +167,54 @@ final class QuorumWatch {
         }
     }
 
-    /** For the leader: the time that the last gaps of all nodes that answer have in common. */
-    Optional<Outage> recentOutage(long nowMillis) {
-        QuorumReport own = memory.report();
-        Long regained = own.regainedMillis();
-        if (regained == null || regained > nowMillis || nowMillis - regained > INQUIRY_MILLIS) {
+    /**
+     * For the leader: the latest time that the gaps of a majority of the voters have in common. It
+     * asks only for a while after its own start or gap.
+     */
+    Optional<Outage> recentOutage(long nowNanos, long nowMillis) {
+        if (nowNanos - memory.interruptedNanos() > TimeUnit.MILLISECONDS.toNanos(INQUIRY_MILLIS)) {
             return Optional.empty();
         }
         NodeId self = local.self().node();
         Map<NodeId, QuorumReport> reports =
                 new TreeMap<>(peers.get(memory.roster.others(self), QuorumReport.class));
-        reports.put(self, own);
+        reports.put(self, memory.report());
         Set<NodeId> voters = local.voters();
-        long from =
+        List<LocalMemory.Gap> gaps =
+                voters.stream()
+                        .map(reports::get)
+                        .filter(Objects::nonNull)
+                        .map(report ->
+                                new LocalMemory.Gap(
+                                        Objects.requireNonNullElse(report.lostMillis(), 0L),
+                                        Objects.requireNonNullElse(report.regainedMillis(), 0L)))
+                        .toList();
+        Set<String> notified =
                 reports.values().stream()
-                        .mapToLong(report -> Objects.requireNonNullElse(report.lostMillis(), 0L))
-                        .max()
-                        .orElseThrow();
-        long until =
-                reports.values().stream()
-                        .mapToLong(
-                                report -> Objects.requireNonNullElse(report.regainedMillis(), 0L))
-                        .min()
-                        .orElseThrow();
-        if (until - from < LocalMemory.GAP_MILLIS_MIN
-                || memory.roster.isMuted(Subjects.CLUSTER, until)
-                || 2 * voters.stream().filter(reports::containsKey).count() <= voters.size()) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new Outage(
-                        from,
-                        until,
-                        reports.values().stream()
-                                .flatMap(report -> report.notices().stream())
-                                .map(QuorumNotice::channel)
-                                .collect(Collectors.toSet())));
+                        .flatMap(report -> report.notices().stream())
+                        .map(QuorumNotice::channel)
+                        .collect(Collectors.toSet());
+        return gaps.stream()
+                .map(LocalMemory.Gap::fromMillis)
+                .sorted(Comparator.reverseOrder())
+                .map(from -> new Outage(from, endOfMajority(gaps, from, voters.size()), notified))
+                .filter(outage ->
+                        outage.untilMillis() - outage.fromMillis() >= LocalMemory.GAP_MILLIS_MIN)
+                .findFirst()
+                .filter(outage ->
+                        outage.untilMillis() <= nowMillis
+                                && nowMillis - outage.untilMillis() <= INQUIRY_MILLIS
+                                && !memory.roster.isMuted(Subjects.CLUSTER, outage.untilMillis()));
+    }
+
+    /** Until when a majority of the voters was in gaps that had begun by then; 0 if none was. */
+    private static long endOfMajority(List<LocalMemory.Gap> gaps, long fromMillis, int voters) {
+        return gaps.stream()
+                .filter(gap -> gap.fromMillis() <= fromMillis)
+                .map(LocalMemory.Gap::untilMillis)
+                .sorted(Comparator.reverseOrder())
+                .skip(voters / 2)
+                .findFirst()
+                .orElse(0L);
     }
 }

@@ -8,6 +8,7 @@ import io.ashlar.control.checks.HealthCode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -103,6 +104,72 @@ class NotifierTest {
     }
 
     @Test
+    void aLaterLossOfRedundancyIsSentAlthoughAnOutageExplainsIt() {
+        cluster.stop(2);
+        cluster.pass(12);
+        cluster.conditions.add(
+                HealthCode.LAST_REPLICA.about("pool/default", "one is left", "check"));
+        cluster.pass(70);
+        assertThat(webhook.history("LAST_REPLICA")).containsExactly("raised");
+        cluster.conditions.add(
+                HealthCode.SITE_REDUNDANCY_LOST.about("pool/default", "one site is left", "check"));
+        cluster.pass(6);
+        assertThat(webhook.history("SITE_REDUNDANCY_LOST")).containsExactly("raised");
+    }
+
+    @Test
+    void theDisksAndLinksOfASilentNodeAreNotResolved() {
+        cluster.conditions.add(
+                HealthCode.DEVICE_FAILED.about(
+                        "device/" + new UUID(7, 7), "node 2: its device has failed", "check"));
+        cluster.conditions.add(
+                HealthCode.DISK_FAILING.about(
+                        "device/" + new UUID(7, 7) + "/S1", "node 2: a disk is failing", "check"));
+        cluster.conditions.add(HealthCode.LINK_SLOW.about("link/2-3", "it is slow", "check"));
+        cluster.conditions.add(
+                HealthCode.DEVICE_FAILED.about(
+                        "device/" + new UUID(8, 8), "node 3: its device has failed", "check"));
+        cluster.pass(6);
+        assertThat(webhook.received.getFirst().findValuesAsString("cause"))
+                .contains("DEVICE_FAILED device/" + new UUID(7, 7));
+        cluster.stop(2);
+        cluster.conditions.clear();
+        cluster.pass(80);
+        assertThat(
+                        webhook.received.stream()
+                                .flatMap(each ->
+                                        each
+                                                .path("resolved")
+                                                .findValuesAsString("message")
+                                                .stream()))
+                .containsExactly("node 3: its device has failed");
+        assertThat(cluster.operations().health.events())
+                .filteredOn(event -> event.ended() != null)
+                .hasSize(1);
+    }
+
+    @Test
+    void mutedConditionsLeaveRoomForOthersOfTheirCode() {
+        IntStream.range(0, 25)
+                .forEach(i ->
+                        cluster.conditions.add(
+                                HealthCode.JOB_FAILED.about("job/" + i, "it has failed", "check")));
+        cluster.pass(6);
+        assertThat(webhook.history("JOB_FAILED")).hasSize(24);
+        cluster.send("PUT", "/v1/health/mutes/JOB_FAILED", "{'seconds': 3600, 'subject': 'job/0'}");
+        cluster.pass(6);
+        assertThat(webhook.history("JOB_FAILED")).hasSize(25);
+    }
+
+    @Test
+    void anUnconfirmedCriticalMessageIsRepeatedAtLeastEveryFortyMinutes() {
+        webhook.hangsUp = true;
+        cluster.conditions.add(STALLED);
+        cluster.pass(6 * 115);
+        assertThat(webhook.received).hasSize(5);
+    }
+
+    @Test
     void theStatusHasTheVerdictOfTheHealthChecks() {
         cluster.conditions.add(STALLED);
         assertThat(
@@ -193,7 +260,7 @@ class NotifierTest {
     void aMessageWithoutAnAnswerIsRepeatedRarelyAndDelaysNoOther() {
         webhook.hangsUp = true;
         cluster.conditions.add(STALLED);
-        cluster.pass(360);
+        cluster.pass(200);
         assertThat(webhook.received).hasSizeBetween(2, 3);
         assertThat(cluster.health()).contains("may have arrived");
         cluster.stop(2);

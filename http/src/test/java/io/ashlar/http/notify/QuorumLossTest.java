@@ -130,6 +130,16 @@ class QuorumLossTest {
     }
 
     @Test
+    void aPowerCutIsReportedAlthoughTheLeaderHasLostItsFile() throws IOException {
+        cluster.stop(1, 2, 3, 4, 5);
+        cluster.pass(12);
+        Files.delete(cluster.file(1));
+        cluster.start(1, 2, 3, 4, 5);
+        cluster.pass(30);
+        assertThat(webhook.history("NO_QUORUM")).containsExactly("raised", "resolved");
+    }
+
+    @Test
     void aMuteCoversAPlannedShutdown() {
         cluster.send("PUT", "/v1/health/mutes/NO_QUORUM", "{'seconds': 3600}");
         cluster.pass(1);
