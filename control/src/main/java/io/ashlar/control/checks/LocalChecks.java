@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -151,6 +152,21 @@ public record LocalChecks(NodeId node) {
                                         .formatted(node.value(), device),
                                 "add a disk to the node, or end the drain with 'ashlar device uncordon %s %s'"
                                         .formatted(node.value(), device)))
+                .toList();
+    }
+
+    /**
+     * @param reasons why failing devices are not drained automatically
+     */
+    public List<Condition> automaticDrains(Map<DeviceId, String> reasons) {
+        return reasons.entrySet().stream()
+                .map(each ->
+                        HealthCode.DRAIN_BLOCKED.about(
+                                "device/" + each.getKey(),
+                                "node %s: failing device %s is not drained automatically: %s"
+                                        .formatted(node.value(), each.getKey(), each.getValue()),
+                                "add a disk to the node, or run 'ashlar device drain %s %s', which also uses worn disks"
+                                        .formatted(node.value(), each.getKey())))
                 .toList();
     }
 

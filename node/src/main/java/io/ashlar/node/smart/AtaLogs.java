@@ -33,6 +33,9 @@ final class AtaLogs {
     /** The attributes whose normalized value is usually 100 minus the temperature. */
     private static final Set<Integer> TEMPERATURE_IDS = Set.of(190, 194);
 
+    private static final Set<Integer> ENDURANCE_IDS = Set.of(173, 177, 231, 233);
+    private static final int LIFETIME_ID = 202;
+
     private static final Pattern FIRST_NUMBER = Pattern.compile("\\d{1,18}\\b");
 
     /**
@@ -49,6 +52,13 @@ final class AtaLogs {
             boolean failsNow) {
         boolean isEndurance() {
             return name.contains("Wear") || name.contains("Life");
+        }
+
+        /** Whether it is probably of endurance, on a model that smartctl does not know. */
+        boolean mayBeEndurance() {
+            // Samsung's 202 is a pre-failure attribute, and shows that the disk refuses writes.
+            return (name.startsWith("Unknown") || name.startsWith("Temperature"))
+                    && (ENDURANCE_IDS.contains(id) || (id == LIFETIME_ID && !predictsFailure));
         }
 
         boolean isTemperature() {

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ public final class DiskMonitor {
     /**
      * @param wasDrained whether a drain was started, so that one which the operator has ended stays
      *     ended
-     * @param isDraining whether this class has requested a drain that may not be over
+     * @param isDraining whether this class has requested a drain, and nobody has ended it
      */
     record Known(List<Schemas.Disk> disks, boolean wasDrained, @Nullable Boolean isDraining) {
         static final Known NOTHING = new Known(List.of(), false, false);
@@ -61,15 +62,17 @@ public final class DiskMonitor {
 
     private final Path file;
     private final Supplier<List<LocalDevice>> devices;
+    private final Predicate<DeviceId> isSlow;
     private final SmartReports reports;
     private final boolean drainsFailing;
     private final ControlAccess control;
     private final FailingDiskDrain drain;
 
-    /** The last reason that was logged for each drain that waits. */
-    private final Map<DeviceId, String> obstacles = new HashMap<>();
+    /** For each drain that waits its turn, the other drains that were last logged. */
+    private final Map<DeviceId, Map<DeviceId, NodeId>> awaited = new HashMap<>();
 
     private volatile Map<UUID, Known> known;
+    private volatile Map<DeviceId, String> blocked = Map.of();
 
     /** The working devices whose data, and not only whose index, is on a failing disk. */
     private volatile Set<DeviceId> failing = Set.of();
@@ -78,6 +81,7 @@ public final class DiskMonitor {
             SmartSettings settings,
             Path metadataDirectory,
             Supplier<List<LocalDevice>> devices,
+            Predicate<DeviceId> isSlow,
             NodeId self,
             ControlAccess control) {
         this(
@@ -85,6 +89,7 @@ public final class DiskMonitor {
                 settings.drainsFailing(),
                 metadataDirectory,
                 devices,
+                isSlow,
                 self,
                 control);
     }
@@ -94,10 +99,12 @@ public final class DiskMonitor {
             boolean drainsFailing,
             Path metadataDirectory,
             Supplier<List<LocalDevice>> devices,
+            Predicate<DeviceId> isSlow,
             NodeId self,
             ControlAccess control) {
         this.file = metadataDirectory.resolve("disks.json");
         this.devices = devices;
+        this.isSlow = isSlow;
         this.reports = reports;
         this.drainsFailing = drainsFailing;
         this.control = control;
@@ -130,15 +137,32 @@ public final class DiskMonitor {
         return drainsFailing && failing.contains(device);
     }
 
-    /** The devices to which no replicas may move. Empty unless an automatic drain is running. */
+    /**
+     * The devices to which no replicas may move: worn and failing ones during an automatic drain,
+     * and otherwise failing ones, unless there are no others.
+     */
     public Set<DeviceId> unfitForDrain() {
-        Map<UUID, Known> present = known;
-        return !drainsFailing || present.values().stream().noneMatch(Known::hasDrain)
+        if (!drainsFailing) {
+            return Set.of();
+        }
+        ControlState state = control.newest();
+        List<DeviceId> all =
+                devices.get().stream().filter(DiskMonitor::works).map(LocalDevice::id).toList();
+        if (all.stream()
+                .anyMatch(id ->
+                        knownOf(id).hasDrain()
+                                && FailingDiskDrain.unfinished(state).containsKey(id))) {
+            return all.stream().filter(id -> knownOf(id).hasProblem()).collect(Collectors.toSet());
+        }
+        Set<DeviceId> avoided = failing;
+        return all.stream().allMatch(id -> avoided.contains(id) || drain.isDraining(state, id))
                 ? Set.of()
-                : present.entrySet().stream()
-                        .filter(each -> each.getValue().hasProblem())
-                        .map(each -> new DeviceId(each.getKey()))
-                        .collect(Collectors.toSet());
+                : avoided;
+    }
+
+    /** The reason for each automatic drain that cannot start without the operator. */
+    public Map<DeviceId, String> blockedDrains() {
+        return blocked;
     }
 
     private Known knownOf(DeviceId device) {
@@ -157,8 +181,10 @@ public final class DiskMonitor {
         }
         failing = nowFailing;
         save(next);
-        if (all.stream().anyMatch(this::isDue)
-                || known.values().stream().anyMatch(Known::hasDrain)) {
+        if (all.stream().noneMatch(this::isDue)
+                && known.values().stream().noneMatch(Known::hasDrain)) {
+            blocked = Map.of();
+        } else if (control.isInTouch()) {
             try {
                 advanceDrains(all);
             } catch (ControlException e) {
@@ -206,44 +232,56 @@ public final class DiskMonitor {
     }
 
     private void advanceDrains(List<LocalDevice> all) {
-        if (!control.isInTouch()) {
-            return;
-        }
         ControlState state = control.current();
         for (LocalDevice device : all) {
             noteProgress(state, device.id());
         }
         List<LocalDevice> healthy =
                 all.stream()
-                        .filter(each -> works(each) && !knownOf(each.id()).hasProblem())
+                        .filter(each ->
+                                works(each)
+                                        && !isSlow.test(each.id())
+                                        && !knownOf(each.id()).hasProblem())
                         .toList();
+        Map<DeviceId, String> obstacles = new TreeMap<>();
         for (LocalDevice device : all.stream().filter(this::isDue).toList()) {
-            DeviceId id = device.id();
             Optional<String> obstacle = drain.obstacle(state, device, healthy);
-            if (obstacle.isEmpty()) {
-                // Saved first, so that the drain never runs without its limit to healthy disks.
-                save(id, false, true);
-                state = drain.start(id);
-                noteProgress(state, id);
-                if (knownOf(id).wasDrained()) {
-                    LOG.warn("draining device {}, because its disk predicts its failure", id);
-                }
-            } else if (!obstacle.get().equals(obstacles.put(id, obstacle.get()))) {
-                LOG.warn(
-                        "the disk of device {} predicts its failure, but its drain waits: {}",
-                        id,
-                        obstacle.get());
+            if (obstacle.isPresent()) {
+                obstacles.put(device.id(), obstacle.get());
+            } else {
+                state = startInTurn(state, device.id());
             }
         }
+        blocked = obstacles;
+    }
+
+    /** Returns the state afterwards. */
+    private ControlState startInTurn(ControlState state, DeviceId device) {
+        Map<DeviceId, NodeId> others = FailingDiskDrain.unfinished(state);
+        if (!others.isEmpty()) {
+            if (!others.equals(awaited.put(device, others))) {
+                LOG.warn(
+                        "the disk of device {} predicts its failure; its drain waits for these devices and nodes: {}",
+                        device,
+                        others);
+            }
+            return state;
+        }
+        // Saved first, so that the drain never runs without its limit to healthy disks.
+        save(device, false, true);
+        ControlState after = drain.start(device);
+        noteProgress(after, device);
+        if (knownOf(device).wasDrained()) {
+            LOG.warn("draining device {}, because its disk predicts its failure", device);
+        }
+        return after;
     }
 
     private void noteProgress(ControlState state, DeviceId device) {
         Known former = knownOf(device);
         if (former.hasDrain() || isAvoided(device)) {
-            save(
-                    device,
-                    former.wasDrained() || drain.isDraining(state, device),
-                    former.hasDrain() && FailingDiskDrain.unfinished(state).contains(device));
+            boolean isDraining = drain.isDraining(state, device);
+            save(device, former.wasDrained() || isDraining, former.hasDrain() && isDraining);
         }
     }
 

@@ -8,12 +8,14 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalDevice;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
+import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.ControlState;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 
 /**
  * Starts the drains of this node's failing devices: one at a time in the cluster, and only if the
@@ -29,22 +31,34 @@ record FailingDiskDrain(NodeId self, ControlAccess control) {
         return node != null && node.devices().contains(device) && node.isDraining(device);
     }
 
-    /** The cluster's draining devices that still have replicas or fragments. */
-    static Set<DeviceId> unfinished(ControlState state) {
+    /**
+     * The cluster's draining devices that may still have replicas or fragments, with their nodes. A
+     * replica that is out of sync may be on any device of its node.
+     */
+    static Map<DeviceId, NodeId> unfinished(ControlState state) {
         Set<DeviceId> holders = new HashSet<>();
-        state.placementGroups()
-                .values()
-                .forEach(group ->
-                        group.members().values().forEach(member -> holders.add(member.device())));
+        Set<NodeId> outOfSync = new HashSet<>();
+        for (PgConfig group : state.placementGroups().values()) {
+            group.members().values().forEach(member -> holders.add(member.device()));
+            group.targets().stream()
+                    .filter(node -> !group.members().containsKey(node))
+                    .forEach(outOfSync::add);
+        }
         state.pools().values().forEach(pool -> holders.addAll(pool.coding().holders().keySet()));
-        return state.nodes().values().stream()
-                .flatMap(node -> node.devices().stream().filter(node::isDraining))
-                .filter(holders::contains)
-                .collect(Collectors.toSet());
+        Map<DeviceId, NodeId> unfinished = new TreeMap<>();
+        for (NodeRecord node : state.nodes().values()) {
+            for (DeviceId device : node.devices()) {
+                if (node.isDraining(device)
+                        && (holders.contains(device) || outOfSync.contains(node.id()))) {
+                    unfinished.put(device, node.id());
+                }
+            }
+        }
+        return unfinished;
     }
 
     /**
-     * Why a device's drain must wait.
+     * Why a device cannot be drained, even when it is its turn.
      *
      * @param healthy this node's working devices whose disks have no known problem
      */
@@ -65,11 +79,15 @@ record FailingDiskDrain(NodeId self, ControlAccess control) {
                                                 - (long) (HEADROOM * space.capacityBytes())))
                         .sum();
         if (roomBytes <= device.device().orElseThrow().space().usedBytes()) {
-            return Optional.of("this node's healthy disks of its class have no room for its data");
+            return Optional.of("the node's healthy disks of its class have no room for its data");
         }
-        return unfinished(state).isEmpty()
-                ? Optional.empty()
-                : Optional.of("another device of the cluster is draining");
+        try {
+            // So that a refusal is not appended to the Raft log again and again.
+            control.check(new ClusterCommand.DrainDevice(self, device.id(), true));
+            return Optional.empty();
+        } catch (ControlException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     private static boolean isTarget(NodeRecord node, DeviceId other, DeviceId source) {
@@ -86,7 +104,7 @@ record FailingDiskDrain(NodeId self, ControlAccess control) {
      */
     ControlState start(DeviceId device) {
         control.submitPlain(new ClusterCommand.DrainDevice(self, device, true));
-        if (!Set.of(device).containsAll(unfinished(control.current()))) {
+        if (!Set.of(device).containsAll(unfinished(control.current()).keySet())) {
             control.submitPlain(new ClusterCommand.DrainDevice(self, device, false));
         }
         return control.current();

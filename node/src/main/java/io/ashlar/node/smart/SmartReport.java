@@ -155,10 +155,12 @@ final class SmartReport {
     /** Some attributes of endurance also fall when the spare blocks run out early. */
     private boolean isHeatOrWear(AtaLogs.Attribute attribute) {
         Long wear = wear();
-        return attribute.isTemperature()
-                || (attribute.isEndurance()
-                        && (wear == null || wear >= WORN_PERCENT)
-                        && !hasMediaErrors());
+        boolean isWear =
+                wear == null
+                        ? attribute.isEndurance()
+                        : wear >= WORN_PERCENT
+                                && (attribute.isEndurance() || attribute.mayBeEndurance());
+        return attribute.isTemperature() || (isWear && !hasMediaErrors());
     }
 
     private @Nullable String damage() {

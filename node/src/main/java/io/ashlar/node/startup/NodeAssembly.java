@@ -401,10 +401,12 @@ public final class NodeAssembly implements AutoCloseable {
                         configuration.smart(),
                         configuration.metadataDirectory(),
                         devices::all,
+                        id -> groups.latencies().slowness().isSlow(id),
                         self.node(),
                         new ControlAccess(metadata, env));
         run(disks.task());
         groups.avoidDevices(disks::isAvoided);
+        health.add(() -> new LocalChecks(self.node()).automaticDrains(disks.blockedDrains()));
         DeviceBalancer balancer =
                 new DeviceBalancer(self, metadata::state, groups, disks::unfitForDrain, clock);
         run(balancer.task());

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,7 @@ class DiskMonitorTest {
     private final FakeMetadata metadata = Fixtures.founded();
     private final Map<Path, List<Path>> disksOfDirectory = new HashMap<>();
     private final List<LocalDevice> devices = new ArrayList<>();
+    private final Set<DeviceId> slow = new HashSet<>();
     private long usedBytes = 10 * GIB;
     private long nowMillis = System.currentTimeMillis();
     private DiskMonitor monitor;
@@ -120,6 +122,7 @@ class DiskMonitorTest {
                         true,
                         directory,
                         () -> devices,
+                        slow::contains,
                         SELF,
                         new ControlAccess(metadata, environment));
     }
@@ -340,15 +343,59 @@ class DiskMonitorTest {
     }
 
     @Test
+    void aDrainIsNotOverWhileItsReplicasAreOutOfSync() throws IOException {
+        report("sd0", "S0", FAILING);
+        report("sd1", "S1", WORN);
+        report("sd2", "S2", FAILING);
+        monitor.refresh();
+
+        PgConfig inSync = metadata.state().placementGroups().get(new PgId(1, 4));
+        var other = new Member(OTHER, 1, new UUID(0, 0), id(OTHER, 3));
+        metadata.replaceState(
+                metadata.state()
+                        .withGroup(
+                                new PgConfig(
+                                        inSync.id(),
+                                        2,
+                                        2,
+                                        OTHER,
+                                        new TreeMap<>(Map.of(OTHER, other)),
+                                        OTHER,
+                                        new TreeSet<>(Set.of(SELF, OTHER)),
+                                        1,
+                                        1)));
+        assertThat(draining()).containsExactly(0);
+        metadata.replaceState(metadata.state().withGroup(inSync));
+        monitor.refresh();
+        assertThat(monitor.unfitForDrain()).contains(id(SELF, 1));
+    }
+
+    @Test
+    void aDrainWithoutRoomIsReportedAndItsDiskGetsNoMoreReplicas() throws IOException {
+        report("sd0", "S0", FAILING);
+        report("sd1", "S1", WORN);
+        report("sd2", "S2", WORN);
+        slow.add(id(SELF, 3));
+
+        assertThat(draining()).isEmpty();
+        assertThat(monitor.unfitForDrain()).containsOnly(id(SELF, 0));
+        assertThat(monitor.blockedDrains()).containsOnlyKeys(id(SELF, 0));
+        slow.clear();
+        assertThat(draining()).containsExactly(0);
+        assertThat(monitor.blockedDrains()).isEmpty();
+    }
+
+    @Test
     void theOperatorsDecisionsStand() throws IOException {
         report("sd0", "S0", FAILING);
+        report("sd1", "S1", WORN);
         monitor.refresh();
 
         metadata.apply(new ClusterCommand.DrainDevice(SELF, id(SELF, 0), false));
         assertThat(draining()).isEmpty();
         metadata.apply(new ClusterCommand.DrainDevice(SELF, id(SELF, 0), true));
         monitor.refresh();
-        assertThat(monitor.unfitForDrain()).isEmpty();
+        assertThat(monitor.unfitForDrain()).doesNotContain(id(SELF, 1));
     }
 
     @Test

@@ -165,6 +165,20 @@ class DriveVerdictsTest {
                                 SSD,
                                 health(false),
                                 wear(100),
+                                attributes("231 Temperature_Celsius P 1 10 0")))
+                .isEqualTo("WORN");
+        assertThat(
+                        status(
+                                SSD,
+                                health(false),
+                                wear(100),
+                                attributes("202 Unknown_SSD_Attribute - 0 1 100")))
+                .isEqualTo("WORN");
+        assertThat(
+                        status(
+                                SSD,
+                                health(false),
+                                wear(100),
                                 attributes("202 Percent_Lifetime_Remain - 0 1 100")))
                 .isEqualTo("WORN");
         assertThat(status("'smart_status': {'passed': false, 'scsi': {'asc': 93, 'ascq': 115}}"))
@@ -175,6 +189,13 @@ class DriveVerdictsTest {
     void errorsOrOtherWarningsAtTheEndOfTheEnduranceAreAFailure() {
         assertThat(status(nvme(4, 100, 1))).isEqualTo("FAILING");
         assertThat(status(nvme(4, 40, 0))).isEqualTo("FAILING");
+        assertThat(
+                        status(
+                                SSD,
+                                health(false),
+                                wear(100),
+                                attributes("202 Unknown_SSD_Attribute P 1 10 16")))
+                .isEqualTo("FAILING");
         assertThat(status(nvme(12, 100, 0))).isEqualTo("FAILING");
         assertThat(
                         status(
