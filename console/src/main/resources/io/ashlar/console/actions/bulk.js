@@ -1,11 +1,12 @@
-// Forms that change the selected volumes or snapshots. They name them by id, since a name may be reused meanwhile.
+// Forms that change the selected volumes or snapshots. Changes name them by id, since names are reused.
 
 /** @import { CreateSnapshot, LockSnapshot, RestoreVolume, Snapshot, TrashedVolume, Volume } from "contract" */
 /** @import { Target } from "./mappings.js" */
 import { nameList, openBulkForm } from "../components/bulk.js";
 import { connectedHostsNotice } from "../components/connected.js";
+import { checkboxField } from "../components/fields.js";
 import { openForm } from "../components/form.js";
-import { path } from "../core/api.js";
+import { ApiError, path } from "../core/api.js";
 import { count } from "../core/format.js";
 import { html } from "../core/libraries.js";
 import { parseSeconds } from "../core/parse.js";
@@ -19,7 +20,10 @@ export function snapshotVolumes(volumes) {
   const all = count(volumes.length, "volume");
   openForm({
     title: `Snapshot ${all}`,
-    content: [nameList(volumes), snapshotNameField("The snapshots are of one point in time: all are taken, or none.")],
+    content: [
+      nameList(volumes),
+      snapshotNameField("They are of one point in time, so the I/O of all these volumes pauses briefly."),
+    ],
     submit: "Create snapshots",
     change: ({ name }) => ({
       method: "POST",
@@ -50,15 +54,18 @@ export async function mapVolumes(volumes) {
 }
 
 /** @param {Volume[]} volumes */
-export function unmapVolumes(volumes) {
+export async function unmapVolumes(volumes) {
+  const names = volumes.map(({ name }) => name);
+  const hosts = await connectedHostsNotice(names, "An unmapped host loses access at once. Unmount the volumes first.");
   const targets = [...new Map(volumes.flatMap(targetsOf).map((each) => [targetText(each), each])).values()];
   openBulkForm({
     verb: "Unmap",
     done: "Unmapped",
     noun: "volume",
     subjects: volumes,
-    content: html`${targetField("Unmap from", targets)}<p>It loses access at once. Unmount the volumes there first.</p>`,
+    content: [hosts, targetField("Unmap from", targets)],
     isDestructive: true,
+    needsTyping: true,
     change: (volume, { target }) => {
       const chosen = targets[Number(target)];
       return isMappedTo(volume, chosen)
@@ -94,11 +101,21 @@ function isMappedTo(volume, { kind, name }) {
 export function limitVolumes(volumes) {
   openBulkForm({
     verb: "Limit",
-    done: "Set the QoS limits of",
+    done: "Changed the QoS limits of",
     noun: "volume",
     subjects: volumes,
-    content: [html`<p>These limits replace those of each volume.</p>`, qosFields(null)],
-    change: ({ identity }, values) => qosChange(path`/v1/volumes/id:${identity}/qos`, values),
+    content: [
+      html`<p>These limits replace those of each volume.</p>`,
+      qosFields(null),
+      checkboxField("Remove their limits if the fields are empty", "mayRemove"),
+    ],
+    change: ({ identity }, values) => {
+      const change = qosChange(path`/v1/volumes/id:${identity}/qos`, values);
+      if (change.method === "DELETE" && !values.mayRemove) {
+        throw new ApiError("invalid", "no limit is given", "enter one, or choose to remove the limits");
+      }
+      return change;
+    },
   });
 }
 
@@ -120,6 +137,10 @@ export async function deleteVolumes(volumes) {
 
 /** @param {TrashedVolume[]} volumes */
 export function restoreVolumes(volumes) {
+  const twin = volumes.find(({ name }, index) => volumes.findIndex((other) => other.name === name) !== index);
+  if (twin) {
+    throw new ApiError("invalid", `several of them were named ${twin.name}`, "select only one of those");
+  }
   openBulkForm({
     verb: "Restore",
     done: "Restored",

@@ -53,8 +53,8 @@ class BulkForm {
   #isPending = false;
   /** @type {ApiError | undefined} */
   #error;
-  /** @type {Set<string>} the changes that were made, which another attempt leaves out */
-  #made = new Set();
+  /** @type {Set<Subject>} another attempt leaves these out, even if the user has changed the fields */
+  #finished = new Set();
   #progress = { done: 0, total: 0 };
   /** @type {{ name: string, error: ApiError }[]} */
   #failures = [];
@@ -134,29 +134,32 @@ class BulkForm {
     if (needsTyping && values.typed !== this.#phrase) {
       throw new ApiError("invalid", "that is another text", `type ${this.#phrase}`);
     }
-    return subjects.flatMap((subject) => {
-      const made = change(subject, values);
-      return made ? [{ name: subject.name, change: made }] : [];
+    const changes = subjects.flatMap((subject) => {
+      const made = this.#finished.has(subject) ? undefined : change(subject, values);
+      return made ? [{ subject, change: made }] : [];
     });
+    if (changes.length === 0) {
+      throw new ApiError("invalid", "this would change nothing", "make another choice, or close the form");
+    }
+    return changes;
   }
 
-  /** @param {{ name: string, change: Change }[]} changes */
+  /** @param {{ subject: Subject, change: Change }[]} changes */
   async #run(changes) {
-    const left = changes.filter(({ change }) => !this.#made.has(JSON.stringify(change)));
-    this.#progress = { done: changes.length - left.length, total: changes.length };
+    this.#progress = { done: this.#finished.size, total: this.#finished.size + changes.length };
     this.#failures = [];
-    for (const { name, change } of left) {
+    for (const { subject, change } of changes) {
       if (!this.#dialog.open) {
         return;
       }
       this.#render();
       try {
         await request(change.method, change.url, { body: change.body, idempotencyKey: this.#keys.of(change) });
-        this.#made.add(JSON.stringify(change));
+        this.#finished.add(subject);
         this.#progress.done++;
       } catch (thrown) {
         const error = ApiError.of(thrown);
-        this.#failures.push({ name, error });
+        this.#failures.push({ name: subject.name, error });
         if (CLUSTER_ERRORS.includes(error.code)) {
           return;
         }

@@ -17,6 +17,7 @@ const POWERS_OF_TWO = Array.from({ length: 60 }, (_, power) => 2 ** power);
 /**
  * @typedef {object} Sample with only its time for a gap
  * @property {number} seconds
+ * @property {string} [note] for the legend
  * @property {Rates} [reads]
  * @property {Rates} [writes]
  * @property {number} [usedBytes]
@@ -171,7 +172,7 @@ class TimeChart extends HTMLElement {
           class: "chart-time",
           value: (_plot, _value, _series, index) => {
             const sample = this.#shown(index);
-            return time(sample && sample.seconds * 1000);
+            return time(sample && sample.seconds * 1000) + (sample?.note ? `, ${sample.note}` : "");
           },
         },
         ...lines.map((line) => this.#series(line)),

@@ -18,7 +18,8 @@ const conditionsTable = new Table({
     {
       title: "Condition",
       kind: "text",
-      cell: (row) => html`<strong>${sentence(row.message)}</strong><small><code>${row.code}</code></small>`,
+      cell: (row) =>
+        html`<strong>${sentence(row.message)}</strong><small><code>${row.code}</code>${row.cause ? html`, follows from <code>${row.cause}</code>` : nothing}</small>`,
     },
     { title: "Effect", kind: "text", cell: (row) => sentence(row.effect) },
     { title: "Remedy", kind: "text", cell: (row) => sentence(row.remedy) },

@@ -29,18 +29,13 @@ export function protectionFacts({ now, snapshots, lastSnapshot, lastSnapshotTime
     </div>
     <div>
       <dt>Last backup</dt>
-      ${backups.length > 0 ? backups.map((each) => backup(each, now)) : none("In no backup policy")}
+      ${backups.length > 0 ? backups.map((each) => backup(each, now)) : html`<dd><strong>In no backup policy</strong> <small>Backups of a former policy may still exist</small></dd>`}
     </div>
     <div>
       <dt>Last mirror point</dt>
-      ${mirror ? mirrorPoint(mirror, now) : none("In no mirror")}
+      ${mirror ? mirrorPoint(mirror, now) : html`<dd><strong>In no mirror</strong></dd>`}
     </div>
   </dl>`;
-}
-
-/** @param {string} reason */
-function none(reason) {
-  return html`<dd><strong>None</strong> <small>${reason}</small></dd>`;
 }
 
 /**
@@ -61,7 +56,7 @@ function point(instant, now) {
  */
 function backup({ policy, repository, state, time: instant }, now) {
   return html`<dd>
-    ${point(instant, now)} ${badge(...(BACKUP_STATES[state] ?? [state, "neutral"]))}
+    ${instant ? point(instant, now) : html`<strong>Not in the policy's newest backup</strong>`} ${badge(...(BACKUP_STATES[state] ?? [state, "neutral"]))}
     ${repository ? html`<small>Policy <a href="#/backups">${policy}</a>, in ${anchor("backups", repository)}</small>` : nothing}
   </dd>`;
 }

@@ -5,7 +5,7 @@ import { SECONDS } from "./format.js";
 import { update } from "./rendering.js";
 
 /** @typedef {{ title: string, step: number, steps: number }} Range its step is in seconds */
-/** @typedef {{ from: string, to: string, stepSeconds: number, points: { time: string }[], warnings: string[] }} Answer */
+/** @typedef {{ from: string, to: string, stepSeconds: number, points: { time: string, minutes: number }[], warnings: string[] }} Answer */
 
 /** @type {Range[]} */
 export const RANGES = [
@@ -68,16 +68,22 @@ export class ChosenHistory {
 /**
  * One sample for each step. Those without a point have only their time, and are drawn as gaps.
  *
- * @template {{ time: string }} Point
+ * @template {{ time: string, minutes: number }} Point
  * @template Values
  * @param {Answer & { points: Point[] }} answer
  * @param {(point: Point) => Values} values
- * @returns {({ seconds: number } & Partial<Values>)[]}
+ * @returns {({ seconds: number, note?: string } & Partial<Values>)[]}
  */
 export function samplesOf({ from, to, stepSeconds, points }, values) {
   /** @type {Point[]} */
   const known = points;
-  const byTime = new Map(known.map((point) => [Date.parse(point.time) / 1000, values(point)]));
+  const whole = stepSeconds / SECONDS.min;
+  /** @param {Point} point */
+  const sample = (point) => ({
+    ...values(point),
+    note: point.minutes < whole ? `${point.minutes} of ${whole} min known` : undefined,
+  });
+  const byTime = new Map(known.map((point) => [Date.parse(point.time) / 1000, sample(point)]));
   const first = Date.parse(from) / 1000;
   return Array.from({ length: (Date.parse(to) / 1000 - first) / stepSeconds }, (_, index) => {
     const seconds = first + index * stepSeconds;

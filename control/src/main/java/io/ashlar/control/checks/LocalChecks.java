@@ -120,7 +120,7 @@ public record LocalChecks(NodeId node) {
                         subject(),
                         "node %s: the file system of %s has only %s free"
                                 .formatted(node.value(), directory, ByteSize.format(freeBytes)),
-                        "free some space there"));
+                        "free some space there; its subdirectory 'history' has only the console's charts, and can be deleted"));
     }
 
     /**

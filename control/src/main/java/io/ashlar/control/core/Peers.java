@@ -18,7 +18,7 @@ public interface Peers {
     /** Like {@link #ask}, for a volume's fence certificates. */
     Map<NodeId, Schemas.FenceProof> fenceProofs(Collection<NodeRecord> nodes, VolumeId volume);
 
-    /** Like {@link #get}, for counters; a node may leave out histograms and stages. */
+    /** The counters, perhaps without histograms and stages. It waits some seconds. */
     default Map<NodeId, Schemas.OwnerCounts> briefCounts(Collection<NodeRecord> nodes) {
         return get(nodes, Schemas.OwnerCounts.class);
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * From what a volume could be recovered. Being in a policy or a mirror is not enough: a time is
- * given only if that backup or point has the volume.
+ * given only if that backup or point has the volume. Needs no leader.
  */
 public final class ProtectionOperations {
     private final ControlAccess control;
@@ -34,7 +34,7 @@ public final class ProtectionOperations {
     }
 
     public Schemas.Protection of(String name) {
-        ControlState visible = control.current();
+        ControlState visible = control.newestKnown();
         VolumeRecord volume = Lookup.volume(visible, name);
         // A project's view has no policies, but its volumes are backed up by them.
         ControlState state = control.unfiltered();

@@ -31,6 +31,9 @@ import javax.net.ssl.SSLContext;
 public final class HttpPeers implements NodeClient, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
+    /** An overloaded node must not leave a gap in the history, and nobody waits for this answer. */
+    private static final Duration COUNTS_TIMEOUT = Duration.ofSeconds(8);
+
     /** A year of history may have to be read from an HDD. */
     private static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(4);
 
@@ -56,6 +59,15 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
     @Override
     public <T> Map<NodeId, T> get(Collection<NodeRecord> nodes, String path, Class<T> type) {
         return get(nodes, path, type, TIMEOUT);
+    }
+
+    @Override
+    public Map<NodeId, Schemas.OwnerCounts> briefCounts(Collection<NodeRecord> nodes) {
+        return get(
+                nodes,
+                "/v1/local/statistics?brief=true",
+                Schemas.OwnerCounts.class,
+                COUNTS_TIMEOUT);
     }
 
     @Override

@@ -43,11 +43,6 @@ public interface NodeClient extends Peers {
     }
 
     @Override
-    default Map<NodeId, Schemas.OwnerCounts> briefCounts(Collection<NodeRecord> nodes) {
-        return get(nodes, "/v1/local/statistics?brief=true", Schemas.OwnerCounts.class);
-    }
-
-    @Override
     default Map<NodeId, Schemas.FenceProof> fenceProofs(
             Collection<NodeRecord> nodes, VolumeId volume) {
         return get(

@@ -476,7 +476,10 @@ final class ConsoleActionsIT {
 
         browser.perform("Snapshot selected", "Snapshot name", "before");
         assertThat(cluster.get("snapshots?name=before")).hasSize(3);
-        browser.perform("QoS selected", "IOPS limit", "700");
+        browser.openForm("QoS selected");
+        browser.click("Limit");
+        browser.awaitText("dialog", "No limit is given");
+        browser.complete("IOPS limit", "700");
         assertThat(cluster.get("volumes/vm-3").at("/qos/iops").asInt()).isEqualTo(700);
         browser.openForm("Map selected");
         browser.choose("Map to", "Any host");
@@ -484,7 +487,7 @@ final class ConsoleActionsIT {
         browser.await("the mappings", () -> !browser.text("tbody").contains("No host"));
         browser.openForm("Unmap selected");
         browser.choose("Unmap from", "Any host");
-        browser.complete();
+        browser.complete("Type unmap 3 to confirm", "unmap 3");
         assertThat(cluster.get("volumes/vm-2").hasNonNull("anyHostLun")).isFalse();
 
         cluster.ashlar(
@@ -532,6 +535,20 @@ final class ConsoleActionsIT {
         browser.field("Select old").click();
         browser.perform("Delete selected", "Type delete 1 to confirm", "delete 1");
         assertThat(names("snapshots?volume=ledger")).containsExactly("kept");
+
+        // A retry with a longer span must not extend the locks that were set.
+        browser.perform("Snapshot", "Snapshot name", "new");
+        browser.field("Select new").click();
+        browser.field("Select kept").click();
+        browser.openForm("Lock selected");
+        browser.type("Lock for", "1 d");
+        browser.click("Lock");
+        browser.awaitText("dialog", "Locked 1 of 2 snapshots");
+        JsonNode until = cluster.get("volumes/ledger/snapshots/new").path("lockedUntil");
+        browser.complete("Lock for", "20 d");
+        assertThat(cluster.get("volumes/ledger/snapshots/new").path("lockedUntil"))
+                .isEqualTo(until);
+        assertThat(browser.takeErrors()).hasSize(1);
     }
 
     @Test

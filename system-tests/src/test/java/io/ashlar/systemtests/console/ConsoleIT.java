@@ -2,6 +2,7 @@ package io.ashlar.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.iscsi.IscsiSession;
 import io.ashlar.systemtests.iscsi.SessionOptions;
 import io.ashlar.systemtests.load.LoadPlan;
@@ -200,6 +201,16 @@ final class ConsoleIT {
                                         && browser.text(".stages tfoot")
                                                 .matches(
                                                         "Mean, all stages [\\d.,]+ ms [\\d.,]+ ms.*"));
+                Waiting.until(
+                        "a minute with I/O is recorded",
+                        TIMEOUT,
+                        () ->
+                                cluster.get("history")
+                                        .path("points")
+                                        .valueStream()
+                                        .anyMatch(point ->
+                                                point.at("/reads/perSecond").asDouble() >= 1),
+                        () -> browser.text(".charts"));
                 browser.click("Hour");
                 browser.await("a recorded minute", ConsoleIT::showsIo);
                 browser.screenshots("volume");

@@ -42,6 +42,13 @@ class ProtectionApiTest extends MirrorPair {
     }
 
     @Test
+    void isAnsweredWithoutALeader() {
+        mirror("db");
+        north.metadata.inTouch = false;
+        assertThat(protection(north, "db").at("/mirror/recoveryPoint").isString()).isTrue();
+    }
+
+    @Test
     void theSnapshotsOfAMirrorDoNotCount() {
         north.ok("POST", "snapshots", "{'volumes': ['db'], 'name': 'monday'}");
         north.ok("PUT", "schedules/hourly", "{'volumes': ['db'], 'everySeconds': 3600, 'keep': 2}");
