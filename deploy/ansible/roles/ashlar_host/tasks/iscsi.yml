@@ -15,6 +15,12 @@
         creates: /etc/multipath.conf
       when: ashlar_packages_manager == 'dnf'
 
+    - name: Keep Debian from replacing the initiator name when iscsid starts
+      ansible.builtin.lineinfile:
+        path: /etc/iscsi/initiatorname.iscsi
+        regexp: ^GenerateName=yes
+        state: absent
+
     - name: Look for the initiator name
       ansible.builtin.command: grep -qs '^[[:space:]]*InitiatorName=[^[:space:]]' /etc/iscsi/initiatorname.iscsi
       register: ashlar_host_has_name
@@ -22,7 +28,7 @@
       failed_when: false
       check_mode: false
 
-    # RHEL 9 creates it at the first start of iscsid. Debian's images have GenerateName=yes until then.
+    # RHEL 9 creates it at the first start of iscsid, and so do Debian's images.
     - name: Give the initiator a name
       when: ashlar_host_has_name.rc != 0
       block:
@@ -35,7 +41,7 @@
         - name: Write the name
           ansible.builtin.lineinfile:
             path: /etc/iscsi/initiatorname.iscsi
-            regexp: ^\s*(GenerateName|InitiatorName)=
+            regexp: ^\s*InitiatorName=
             line: InitiatorName={{ ashlar_host_new_name.stdout }}
             create: true
             mode: "0644"

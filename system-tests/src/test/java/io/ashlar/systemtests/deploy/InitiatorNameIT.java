@@ -36,7 +36,7 @@ final class InitiatorNameIT {
                 "rm | iqn[.][0-9a-z.:-]+",
                 // An image of Debian.
                 "echo GenerateName=yes > | iqn[.][0-9a-z.:-]+",
-                "printf ' InitiatorName=iqn.2026-01.org.example:app \\r\\n' > | iqn.2026-01.org.example:app"
+                "printf 'GenerateName=yes\\n InitiatorName=iqn.2026-01.org.example:app \\r\\n' > | iqn.2026-01.org.example:app"
             })
     void aHostGetsANameUnlessItHasOne(String command, String expected) throws Exception {
         try (Servers servers = new Servers()) {

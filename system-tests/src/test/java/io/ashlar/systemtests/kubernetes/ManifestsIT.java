@@ -296,8 +296,14 @@ class ManifestsIT {
         Files.writeString(
                 parent.resolve("values.yaml"),
                 "storage: {enabled: true, api: [a], existingSecret: s, storageClasses: {ashlar-xfs: false}}");
-        assertThat(shell("cp *.tgz platform/charts && helm template platform"))
-                .contains("kind: DaemonSet", "\"ashlar-iscsi\"")
+        assertThat(
+                        shell(
+                                """
+                                cp *.tgz platform/charts
+                                helm template platform --set storage.snapshotMetadata.enabled=true \
+                                -a cbt.storage.k8s.io/v1beta1/SnapshotMetadataService -a snapshot.storage.k8s.io/v1/VolumeSnapshotClass
+                                """))
+                .contains("kind: DaemonSet", "is-default-class", "\"ashlar-iscsi\"")
                 .doesNotContain("\"ashlar-xfs\"");
         assertThat(shell("helm template platform --set storage.enabled=false")).isBlank();
     }
