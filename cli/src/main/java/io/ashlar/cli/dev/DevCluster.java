@@ -299,8 +299,10 @@ final class DevCluster {
             return found != null && found.up();
         }
         Schemas.Local answer = statusAt(node);
+        // A node that has started without a leader may not know its cluster's id yet.
         return answer != null
-                && answer.cluster().equals(settings.cluster())
+                && (answer.cluster().equals(settings.cluster())
+                        || answer.cluster().equals(new UUID(0, 0)))
                 && answer.node() == node.number();
     }
 
