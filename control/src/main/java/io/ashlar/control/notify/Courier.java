@@ -116,8 +116,8 @@ public final class Courier {
 
         private Receipt send(Destination destination, Notice notice, Predicate<String> recipients)
                 throws DeliveryException {
-            SSLSocketFactory tls = tls(destination.settings().caCertificates());
-            var http = new HttpSender(proxies, tls);
+            HttpSender.Trust trust = () -> tls(destination.settings().caCertificates());
+            var http = new HttpSender(proxies, trust);
             URI url = destination.url();
             Runnable onSent = () -> isSent = true;
             return switch (destination.kind()) {
@@ -133,7 +133,7 @@ public final class Courier {
                             destination.usesOauth()
                                     ? http.token(destination.settings())
                                     : destination.settings().passwordSecret();
-                    yield new MailSender(destination, tls)
+                    yield new MailSender(destination, trust.sockets())
                             .send(
                                     notice,
                                     selected.isEmpty() ? destination.recipients() : selected,

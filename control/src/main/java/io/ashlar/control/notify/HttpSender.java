@@ -21,9 +21,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The HTTP requests of one delivery. Calls block. */
-record HttpSender(Proxies proxies, SSLSocketFactory tls) {
+record HttpSender(Proxies proxies, Trust trust) {
     private static final int RESPONSE_BYTES_MAX = 64 << 10;
     private static final String MICROSOFT_365_SCOPE = "https://outlook.office365.com/.default";
+
+    /** Asked only for HTTPS, because a machine's CAs take long to read. */
+    interface Trust {
+        SSLSocketFactory sockets() throws DeliveryException;
+    }
 
     private interface Exchange<T> {
         T run(HttpURLConnection connection) throws IOException, DeliveryException;
@@ -134,7 +139,7 @@ record HttpSender(Proxies proxies, SSLSocketFactory tls) {
         }
     }
 
-    private void configure(HttpURLConnection connection) {
+    private void configure(HttpURLConnection connection) throws DeliveryException {
         connection.setConnectTimeout(Courier.CONNECT_MILLIS);
         connection.setReadTimeout(Courier.ANSWER_MILLIS);
         connection.setInstanceFollowRedirects(false);
@@ -142,7 +147,7 @@ record HttpSender(Proxies proxies, SSLSocketFactory tls) {
         connection.setRequestProperty("Accept", "*/*");
         connection.setRequestProperty("Connection", "close");
         if (connection instanceof HttpsURLConnection https) {
-            https.setSSLSocketFactory(tls);
+            https.setSSLSocketFactory(trust.sockets());
         }
     }
 

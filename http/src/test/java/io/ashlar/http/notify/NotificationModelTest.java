@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +24,7 @@ import tools.jackson.databind.JsonNode;
  * "raised" and "resolved" alternate, a fault of a minute is reported, and nothing stays open.
  * {@code -Dashlar.seeds=500} runs more seeds.
  */
+@Tag("long")
 class NotificationModelTest {
     private static final int MINUTE = 6;
     private static final List<HealthCode> CODES =
@@ -49,7 +51,7 @@ class NotificationModelTest {
     private int size;
 
     static IntStream seeds() {
-        return IntStream.rangeClosed(1, Integer.getInteger("ashlar.seeds", 3));
+        return IntStream.rangeClosed(1, Integer.getInteger("ashlar.seeds", 10));
     }
 
     @ParameterizedTest(name = "seed {0}")

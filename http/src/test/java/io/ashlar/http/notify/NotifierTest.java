@@ -13,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,6 +163,7 @@ class NotifierTest {
     }
 
     @Test
+    @Tag("long")
     void anUnconfirmedCriticalMessageIsRepeatedAtLeastEveryFortyMinutes() {
         webhook.hangsUp = true;
         cluster.conditions.add(STALLED);
@@ -212,6 +214,7 @@ class NotifierTest {
 
     @ParameterizedTest
     @CsvSource({"6, 12", "6, 84"})
+    @Tag("long")
     void aConditionThatFlapsSlowlyGivesFewMessagesWhoeverLeads(int on, int off) {
         for (int part = 0; part < 8; part++) {
             cluster.start(1 + part % 3);
