@@ -20,7 +20,7 @@ final class InitiatorNameIT {
             - hosts: ashlar_hosts
               gather_facts: false
               tasks:
-                - ansible.builtin.include_role: {name: "%s", tasks_from: iscsi}
+                - ansible.builtin.include_role: {name: ashlar_host, tasks_from: iscsi}
                   vars:
                     cluster: {target: "iqn.2026-01.io.ashlar:test"}
                     portals: ["203.0.113.11:3260"]
@@ -44,10 +44,10 @@ final class InitiatorNameIT {
             Servers.Server host = servers.boot("app", 9, 0);
             var ansible = new Ansible(servers);
             ansible.host(host);
-            Path role = Packages.HOME.resolve("deploy/ansible/roles/ashlar_host");
-            Path playbook =
-                    Files.writeString(
-                            servers.directory().resolve("iscsi.yml"), PLAYBOOK.formatted(role));
+            Files.createSymbolicLink(
+                    servers.directory().resolve("roles"),
+                    Packages.HOME.resolve("deploy/ansible/roles").toAbsolutePath());
+            Path playbook = Files.writeString(servers.directory().resolve("iscsi.yml"), PLAYBOOK);
             servers.ssh(host, command + " " + FILE).orThrow();
 
             ansible.play(playbook.toString()).orThrow();
