@@ -14,8 +14,6 @@ import java.util.stream.Collectors;
  * doubles whenever it returns, so that flapping gives few messages. Not thread-safe.
  */
 final class Endings {
-    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final int DOUBLINGS_MAX = 8;
 
     /** How long a resolved condition waits for the others of its message. */
     private static final long HOLD_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
@@ -35,9 +33,7 @@ final class Endings {
         // Negative while the quiet time lasts.
         Map<ClusterEvent, Long> resolvedForNanos = new HashMap<>();
         for (ClusterEvent entry : absent) {
-            long quiet =
-                    QUIET_NANOS
-                            << Math.min(ledger.recurrences(entry.key(), nowMillis), DOUBLINGS_MAX);
+            long quiet = TimeUnit.MILLISECONDS.toNanos(ledger.quietMillis(entry, nowMillis));
             resolvedForNanos.put(
                     entry,
                     nowNanos - absentSinceNanos.computeIfAbsent(entry, _ -> nowNanos) - quiet);

@@ -30,6 +30,8 @@ record Ledger(List<ClusterEvent> entries, boolean hasHistory) {
     static final int HISTORY_FORMAT = 4;
     private static final long HISTORY_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final int CLOSED_MAX = 256;
+    private static final long QUIET_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    private static final int DOUBLINGS_MAX = 8;
 
     static Ledger of(ControlState state, String channel) {
         NotificationChannel found = state.administration().channels().get(channel);
@@ -52,12 +54,16 @@ record Ledger(List<ClusterEvent> entries, boolean hasHistory) {
                 .toList();
     }
 
-    /** How often the condition was resolved in the last day. */
-    int recurrences(String key, long nowMillis) {
-        return (int)
+    /**
+     * How long a condition must stay away: it doubles for each time that it ended in the last day.
+     */
+    long quietMillis(ClusterEvent open, long nowMillis) {
+        long recurrences =
                 entries.stream()
-                        .filter(entry -> entry.key().equals(key) && isRecent(entry, nowMillis))
+                        .filter(entry ->
+                                entry.key().equals(open.key()) && isRecent(entry, nowMillis))
                         .count();
+        return QUIET_MILLIS << Math.min(recurrences, DOUBLINGS_MAX);
     }
 
     private static boolean isRecent(ClusterEvent entry, long nowMillis) {
@@ -72,7 +78,7 @@ record Ledger(List<ClusterEvent> entries, boolean hasHistory) {
     }
 
     /** Whether it accounts for a message that was sent at the event's beginning. */
-    boolean covers(ClusterEvent sent) {
+    private boolean covers(ClusterEvent sent) {
         return entries.stream()
                 .anyMatch(entry ->
                         entry.key().equals(sent.key())
@@ -86,7 +92,19 @@ record Ledger(List<ClusterEvent> entries, boolean hasHistory) {
                 : this;
     }
 
-    Ledger withOpen(List<ClusterEvent> sent) {
+    /** Adds a message that was sent without a leader. It ends an earlier one that it repeats. */
+    Ledger withQuorumLoss(ClusterEvent sent) {
+        List<ClusterEvent> repeated =
+                open().stream()
+                        .filter(entry ->
+                                entry.key().equals(sent.key())
+                                        && entry.beganMillis() < sent.beganMillis())
+                        .toList();
+        return (repeated.isEmpty() ? this : withClosed(repeated, sent.beganMillis()))
+                .withOpen(List.of(sent));
+    }
+
+    private Ledger withOpen(List<ClusterEvent> sent) {
         Set<String> keys = sent.stream().map(ClusterEvent::key).collect(Collectors.toSet());
         return with(
                 entries.stream()

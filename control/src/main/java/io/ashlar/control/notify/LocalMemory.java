@@ -47,9 +47,15 @@ final class LocalMemory {
 
     /**
      * @param contactMillis when the node last followed a leader; 0 if that is unknown
+     * @param contactLengthMillis for how long it had done so by then
      */
     record Contents(
-            int version, Roster roster, long contactMillis, Gap gap, List<QuorumNotice> notices) {}
+            int version,
+            Roster roster,
+            long contactMillis,
+            long contactLengthMillis,
+            Gap gap,
+            List<QuorumNotice> notices) {}
 
     private final Scheduler clock;
 
@@ -59,6 +65,8 @@ final class LocalMemory {
     final SortedMap<String, QuorumNotice> notices = new TreeMap<>();
 
     private long contactMillis;
+    private long contactLengthMillis;
+    private boolean wasInTouch;
     private @Nullable Long contactNanos;
     private Gap gap = new Gap(0, 0);
     private @Nullable Path file;
@@ -83,6 +91,7 @@ final class LocalMemory {
                     contents.roster().channels().forEach(Roster.Channel::toChannel);
                     roster = contents.roster();
                     contactMillis = contents.contactMillis();
+                    contactLengthMillis = contents.contactLengthMillis();
                     gap = contents.gap();
                     contents.notices().forEach(notice -> notices.put(notice.channel(), notice));
                     saved = contents;
@@ -106,6 +115,10 @@ final class LocalMemory {
         return interruptedNanos;
     }
 
+    long contactLengthMillis() {
+        return contactLengthMillis;
+    }
+
     long contactMillis() {
         return contactMillis;
     }
@@ -121,9 +134,11 @@ final class LocalMemory {
             interruptedNanos = nowNanos;
         }
         if (isInTouch) {
+            contactLengthMillis = wasInTouch ? contactLengthMillis + nowMillis - fromMillis : 0;
             contactNanos = nowNanos;
             contactMillis = nowMillis;
         }
+        wasInTouch = isInTouch;
     }
 
     /**
@@ -133,14 +148,20 @@ final class LocalMemory {
     void save(long nowNanos) throws InterruptedException {
         notices.keySet().retainAll(roster.channels().stream().map(Roster.Channel::name).toList());
         publish();
-        var contents = new Contents(VERSION, roster, contactMillis, gap, report.notices());
+        var contents =
+                new Contents(
+                        VERSION, roster, contactMillis, contactLengthMillis, gap, report.notices());
         boolean isChanged =
                 saved == null
                         || saved.roster().differsFrom(roster)
                         || !saved.notices().equals(contents.notices());
+        boolean isLossOpen =
+                wasInTouch
+                        && roster.channels().stream()
+                                .anyMatch(channel -> channel.lossQuietMillis() > 0);
         boolean isOld =
                 !roster.channels().isEmpty()
-                        && nowNanos - savedNanos >= SAVE_NANOS
+                        && (isLossOpen || nowNanos - savedNanos >= SAVE_NANOS)
                         && !contents.equals(saved);
         Path path = file;
         if (path == null || !(isChanged || isOld) || !writing.isDone()) {

@@ -103,9 +103,9 @@ public final class Notifier {
     private void updateRoster(boolean isInTouch) {
         ControlState state = control.newest();
         if (state.isFounded() && state.index() >= memory.roster.index()) {
-            memory.roster = Roster.of(state);
+            memory.roster = Roster.of(state, control.env().millis());
         } else if (isInTouch && memory.roster.index() > 0) {
-            memory.roster = Roster.of(control.current());
+            memory.roster = Roster.of(control.current(), control.env().millis());
         }
         List<String> names = memory.roster.channels().stream().map(Roster.Channel::name).toList();
         for (String name : List.copyOf(lines.keySet())) {

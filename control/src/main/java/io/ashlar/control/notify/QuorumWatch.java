@@ -37,6 +37,9 @@ final class QuorumWatch {
     /** How long the last known state is trusted to say that a channel knows of the loss. */
     private static final long TRUST_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
+    /** How far the rounds of this node may be behind the leader's. */
+    private static final long LAG_MILLIS = TimeUnit.SECONDS.toMillis(20);
+
     /** How long a leader tries to find out whether its own gap was the whole cluster's. */
     private static final long INQUIRY_MILLIS = TimeUnit.HOURS.toMillis(1);
 
@@ -126,10 +129,13 @@ final class QuorumWatch {
         };
     }
 
+    /**
+     * If the last leader had nearly enough time, it may have sent "resolved" just before the loss.
+     */
     boolean isNotified(Roster.Channel channel, long nowMillis) {
+        boolean isStillOpen = memory.contactLengthMillis() < channel.lossQuietMillis() - LAG_MILLIS;
         return memory.notices.containsKey(channel.name())
-                || (channel.knowsOfLoss()
-                        && Math.abs(nowMillis - memory.contactMillis()) < TRUST_MILLIS);
+                || (isStillOpen && Math.abs(nowMillis - memory.contactMillis()) < TRUST_MILLIS);
     }
 
     void onDelivered(String channel, Outbox.Result result) {
@@ -159,10 +165,11 @@ final class QuorumWatch {
                             notice.message(),
                             notice.sentMillis(),
                             0);
-            if (channel == null || ledger.covers(event)) {
+            Ledger next = ledger.withQuorumLoss(event);
+            if (channel == null || next.equals(ledger)) {
                 memory.notices.remove(notice.channel());
             } else {
-                ledger.withOpen(List.of(event)).record(control, channel.name(), channel.error());
+                next.record(control, channel.name(), channel.error());
             }
         }
     }

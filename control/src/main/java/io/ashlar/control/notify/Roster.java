@@ -39,18 +39,23 @@ record Roster(
 
     /**
      * @param settings encrypted with the cluster key as in the control state, in Base64
-     * @param knowsOfLoss whether it was told of a lost quorum, and not yet of its end
+     * @param lossQuietMillis if it was told of a lost quorum and not yet of its end, how long a
+     *     leader waits before it resolves that; otherwise 0
      */
     record Channel(
-            String name, long changedMillis, long key, String settings, boolean knowsOfLoss) {
-        static Channel of(NotificationChannel channel) {
+            String name, long changedMillis, long key, String settings, long lossQuietMillis) {
+        static Channel of(NotificationChannel channel, long nowMillis) {
+            var ledger = new Ledger(channel.announced(), true);
             return new Channel(
                     channel.name(),
                     channel.changedMillis(),
                     channel.settings().key().value(),
                     Base64.getEncoder().encodeToString(channel.settings().box().toByteArray()),
-                    new Ledger(channel.announced(), true)
-                            .open().stream().anyMatch(Ledger::isQuorumLoss));
+                    ledger.open().stream()
+                            .filter(Ledger::isQuorumLoss)
+                            .mapToLong(entry -> ledger.quietMillis(entry, nowMillis))
+                            .max()
+                            .orElse(0));
         }
 
         NotificationChannel toChannel() {
@@ -67,7 +72,7 @@ record Roster(
     /** A mute of {@code NO_QUORUM}; an empty subject stands for all. */
     record Mute(String subject, long untilMillis) {}
 
-    static Roster of(ControlState state) {
+    static Roster of(ControlState state, long nowMillis) {
         return new Roster(
                 Notice.nameOf(state.clusterId()),
                 state.index(),
@@ -78,7 +83,9 @@ record Roster(
                                         node.addresses().api(),
                                         state.isWitness(node.id())))
                         .toList(),
-                state.administration().channels().values().stream().map(Channel::of).toList(),
+                state.administration().channels().values().stream()
+                        .map(channel -> Channel.of(channel, nowMillis))
+                        .toList(),
                 state.administration().mutes().stream()
                         .filter(mute -> mute.code().equals(HealthCode.NO_QUORUM.name()))
                         .map(mute -> new Mute(mute.subject(), mute.untilMillis()))

@@ -47,6 +47,13 @@ class NotificationModelTest {
 
     private final Set<String> occurred = new HashSet<>();
     private final Set<String> open = new HashSet<>();
+
+    /**
+     * A loss is reported anew once there was a quorum for nearly long enough to resolve the last.
+     */
+    private boolean wasQuorumLasting;
+
+    private int quorumRounds;
     private int read;
     private int size;
 
@@ -131,6 +138,8 @@ class NotificationModelTest {
         for (int round = 0; round < rounds; round++) {
             Set<String> faults = faults();
             occurred.addAll(faults);
+            quorumRounds = cluster.hasQuorum() ? quorumRounds + 1 : 0;
+            wasQuorumLasting |= quorumRounds >= MINUTE - 1;
             cluster.pass(1);
             ages.keySet().retainAll(faults);
             faults.stream()
@@ -167,7 +176,9 @@ class NotificationModelTest {
             JsonNode message = webhook.received.get(read);
             for (JsonNode each : message.path("raised")) {
                 String key = key(each);
-                assertThat(open.add(key)).as("%s is raised twice", key).isTrue();
+                boolean mayRepeat = key.startsWith("NO_QUORUM") && wasQuorumLasting;
+                assertThat(open.add(key) || mayRepeat).as("%s is raised twice", key).isTrue();
+                wasQuorumLasting &= !key.startsWith("NO_QUORUM");
                 expected.remove(faultOf(key));
                 if (!key.matches("(GROUPS_DEGRADED|GROUPS_UNAVAILABLE|QUORUM_AT_RISK) .*")) {
                     assertThat(occurred).contains(faultOf(key));

@@ -140,6 +140,33 @@ class QuorumLossTest {
     }
 
     @Test
+    void aPowerCutJustAfterResolvedIsReportedAtOnce() {
+        cluster.stop(3, 4, 5);
+        cluster.pass(6);
+        cluster.start(3, 4, 5);
+        cluster.elect(5);
+        while (webhook.history("NO_QUORUM").size() < 2) {
+            cluster.pass(1);
+        }
+        cluster.stop(1, 2, 3, 4, 5);
+        cluster.start(2);
+        cluster.pass(6);
+        assertThat(webhook.history("NO_QUORUM")).containsExactly("raised", "resolved", "raised");
+    }
+
+    @Test
+    void aQuorumThatReturnsForAlmostAMinuteEachTimeIsReportedTwice() {
+        for (int i = 0; i < 12; i++) {
+            cluster.stop(3, 4, 5);
+            cluster.pass(4);
+            cluster.start(3, 4, 5);
+            cluster.pass(6);
+        }
+        cluster.pass(30);
+        assertThat(webhook.history("NO_QUORUM")).containsExactly("raised", "raised", "resolved");
+    }
+
+    @Test
     void aMuteCoversAPlannedShutdown() {
         cluster.send("PUT", "/v1/health/mutes/NO_QUORUM", "{'seconds': 3600}");
         cluster.pass(1);

@@ -40,7 +40,7 @@ final class NotificationChaosIT {
                     .toAbsolutePath()
                     .normalize();
     private static final Duration FAULT = Duration.ofMinutes(1);
-    private static final Duration TIMEOUT = Duration.ofMinutes(15);
+    private static final Duration TIMEOUT = Duration.ofMinutes(6);
 
     private enum Fault {
         KILL_LEADER("NODE_DOWN"),
@@ -210,6 +210,8 @@ final class NotificationChaosIT {
         assertThat(messages.subList(first, messages.size()))
                 .as("the messages about %s", fault)
                 .hasSize(2);
+        // A leader that fails before it has recorded a message leaves it to be repeated.
+        Thread.sleep(Duration.ofSeconds(3));
     }
 
     private List<String> codes(int first, String part) {
