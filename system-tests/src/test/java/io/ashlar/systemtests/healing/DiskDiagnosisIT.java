@@ -96,6 +96,9 @@ final class DiskDiagnosisIT {
     @Order(1)
     void theSlowestCommandsNameTheDelayedDisk() throws Exception {
         JsonNode slow = device(1);
+        // An SSD with this delay would count as stalled, and its replicas would be removed.
+        cluster.ashlar(1, "device", "set", "" + NODE, slow.path("id").asString(), "--class", "hdd")
+                .orThrow();
         try (MultipathClient host =
                 cluster.host("slowest", lun, MultipathOptions.DEFAULT, 1, 2, 3)) {
             writeEverywhere(host, 64);
