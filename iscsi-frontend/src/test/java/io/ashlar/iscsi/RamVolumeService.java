@@ -209,6 +209,7 @@ public final class RamVolumeService implements VolumeService {
     private final AtomicLong associationCount = new AtomicLong();
     private final AtomicLong changes = new AtomicLong();
     private volatile boolean ready = true;
+    private volatile boolean isInTouch = true;
     private boolean explicitAlua;
     private boolean hasCache;
     private volatile long delayNanos;
@@ -396,10 +397,16 @@ public final class RamVolumeService implements VolumeService {
     public SortedMap<NodeId, PathState> paths(VolumeId volume, String host) {
         TreeMap<NodeId, PathState> paths = new TreeMap<>();
         if (find(volume) != null) {
-            paths.put(NODE, PathState.OPTIMIZED);
-            paths.put(new NodeId(2), PathState.NON_OPTIMIZED);
+            paths.put(NODE, isInTouch ? PathState.OPTIMIZED : PathState.UNAVAILABLE);
+            paths.put(new NodeId(2), isInTouch ? PathState.NON_OPTIMIZED : PathState.UNAVAILABLE);
         }
         return paths;
+    }
+
+    /** Makes all paths unavailable, as for a node without contact with the cluster. */
+    public RamVolumeService outOfTouch() {
+        isInTouch = false;
+        return this;
     }
 
     /** Whether there are no associations. */

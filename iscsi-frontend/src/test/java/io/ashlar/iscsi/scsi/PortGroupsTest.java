@@ -18,11 +18,13 @@ final class PortGroupsTest {
     private static final String REPORT_SET = "a3 0c 03 a4 000a 000000ff 00 00";
 
     private static ScsiNexus nexus(boolean isExplicit) {
+        return nexus(new RamVolumeService().explicitAlua(isExplicit));
+    }
+
+    private static ScsiNexus nexus(RamVolumeService volumes) {
         ScsiNexus nexus =
                 new ScsiNexus(
-                        new RamVolumeService()
-                                .explicitAlua(isExplicit)
-                                .with(0, 1 << 20, 512, false),
+                        volumes.with(0, 1 << 20, 512, false),
                         "host",
                         "host,i,0x000000000001",
                         "iqn.2026-11.test:t",
@@ -40,6 +42,15 @@ final class PortGroupsTest {
     private static FakeTask setting(String list) {
         byte[] bytes = HexFormat.of().parseHex(list.replace(" ", ""));
         return FakeTask.of(SET.formatted(bytes.length)).offering(bytes);
+    }
+
+    /** Protects a host with one path: Linux fails all I/O of an unavailable port at once. */
+    @Test
+    void aNodeNeverReportsItsOwnPortAsUnavailable() {
+        ScsiNexus nexus = nexus(new RamVolumeService().outOfTouch());
+        byte[] groups = run(nexus, "a3 0a 00 00 00 00 000000ff 00 00").dataIn();
+        assertThat(groups[4]).as("its own: non-optimized").isEqualTo((byte) 1);
+        assertThat(groups[16]).as("the other: unavailable").isEqualTo((byte) 3);
     }
 
     /** Protects hosts of a cluster that moves volumes by itself only: nothing offers more. */

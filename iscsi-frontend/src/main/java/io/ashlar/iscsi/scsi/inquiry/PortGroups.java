@@ -53,7 +53,11 @@ public final class PortGroups {
         int status = unit.volume().explicitAlua() ? 0 : CHANGED_BY_TARGET;
         int at = header;
         for (Map.Entry<NodeId, PathState> path : paths.entrySet()) {
-            data[at] = (byte) state(path.getValue());
+            data[at] =
+                    (byte)
+                            state(
+                                    path.getValue(),
+                                    path.getKey().equals(nexus.volumes().localNode()));
             data[at + 1] = (byte) SUPPORTED_STATES;
             Cdb.put16(data, at + 2, path.getKey().value());
             data[at + 5] = (byte) status;
@@ -64,11 +68,15 @@ public final class PortGroups {
         task.respond(data, Cdb.u32(cdb, 6));
     }
 
-    private static int state(PathState state) {
+    /**
+     * Linux fails all I/O of an unavailable port, also if it is the only path. A node that cannot
+     * serve closes its connections instead.
+     */
+    private static int state(PathState state, boolean isLocal) {
         return switch (state) {
             case OPTIMIZED -> OPTIMIZED;
             case NON_OPTIMIZED -> NON_OPTIMIZED;
-            case UNAVAILABLE -> UNAVAILABLE;
+            case UNAVAILABLE -> isLocal ? NON_OPTIMIZED : UNAVAILABLE;
             case TRANSITIONING -> TRANSITIONING;
         };
     }
