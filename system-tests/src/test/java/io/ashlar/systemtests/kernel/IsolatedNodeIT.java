@@ -11,6 +11,7 @@ import io.ashlar.systemtests.guest.KernelLab;
 import io.ashlar.systemtests.guest.LinuxHost;
 import io.ashlar.systemtests.guest.NvmeHost;
 import io.ashlar.systemtests.guest.SteadyLoad;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -131,12 +132,25 @@ final class IsolatedNodeIT {
         cluster.assertReplicasEqual();
     }
 
+    /** A move is refused until the links of the former fault are established again. */
+    private static boolean takesVolume(int node) throws IOException, InterruptedException {
+        try {
+            cluster.own(node, VOLUME);
+            return true;
+        } catch (IOException e) {
+            if (String.valueOf(e.getMessage()).contains("not linked with")) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
     private static void isolateOwner(LinuxHost iscsi, boolean onlyRaft, boolean leads)
             throws Exception {
         int node = leads ? leader() : leader() % DevCluster.NODES + 1;
         String fault =
                 (leads ? "the leader" : "a follower") + " without " + (onlyRaft ? "Raft" : "peers");
-        cluster.own(node, VOLUME);
+        Waiting.until("the node takes the volume", TIMEOUT, () -> takesVolume(node));
         Waiting.until(
                 "all paths are up, and the owner's are preferred",
                 TIMEOUT,
