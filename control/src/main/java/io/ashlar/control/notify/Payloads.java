@@ -79,7 +79,7 @@ final class Payloads {
                 List.of(Map.of("type", "TextRun", "text", text, "weight", weight)));
     }
 
-    /** The text is a code block, so that it is not read as Markdown, and it mentions nobody. */
+    /** The text is a code block, so that Markdown and @mentions have no effect. */
     static Map<String, Object> discord(Notice notice) {
         return Map.of(
                 "content",

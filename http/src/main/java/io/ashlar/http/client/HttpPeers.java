@@ -31,7 +31,7 @@ import javax.net.ssl.SSLContext;
 public final class HttpPeers implements NodeClient, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** An overloaded node must not leave a gap in the history, and nobody waits for this answer. */
+    /** An overloaded node must not leave a gap in the history; this is a background request. */
     private static final Duration COUNTS_TIMEOUT = Duration.ofSeconds(8);
 
     /** A year of history may have to be read from an HDD. */

@@ -46,7 +46,7 @@ public final class DiskMonitor {
     /**
      * @param wasDrained whether a drain was started, so that one which the operator has ended stays
      *     ended
-     * @param isDraining whether this class has requested a drain, and nobody has ended it
+     * @param isDraining whether this class has requested a drain that has not been ended
      */
     record Known(List<Schemas.Disk> disks, boolean wasDrained, @Nullable Boolean isDraining) {
         static final Known NOTHING = new Known(List.of(), false, false);
