@@ -1,12 +1,11 @@
 package io.ashlar.benchmarks;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.ashlar.benchmarks.tools.GroupLogs;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
-import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.chunkstore.ReadResult;
-import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BlockRange;
@@ -28,9 +27,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -46,8 +43,6 @@ public final class CommitBenchmark {
     private static final int GROUPS = 64;
     private static final int CHUNK_BLOCKS = Sizes.CHUNK_BYTES_DEFAULT / Sizes.BLOCK_BYTES;
     private static final int LARGE_BLOCKS = 64;
-    private static final int LOG_KEPT = 1536;
-    private static final int TRIM_INTERVAL = 512;
 
     /** A prime, so that its multiples visit every slot once. */
     private static final long STRIDE = 1_000_003;
@@ -56,7 +51,7 @@ public final class CommitBenchmark {
     private final OperatingSystemMXBean system =
             (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     private final RandomSource random = RandomSource.seeded(42);
-    private final long[] sequences = new long[GROUPS];
+    private final GroupLogs logs = new GroupLogs(GROUPS);
     private final Path payloadFile;
     private final int dataBlocks;
     private final ChunkDevice device;
@@ -201,24 +196,12 @@ public final class CommitBenchmark {
             BlockRange range = new BlockRange(chunk, (int) (slot * blocks % CHUNK_BLOCKS), blocks);
             if (isWrite) {
                 device.write(
-                        ops(pg, range),
+                        logs.append(pg, range, contents),
                         shard,
                         result -> end(result instanceof WriteResult.Durable));
             } else {
                 device.read(pg, range, shard, result -> end(result instanceof ReadResult.Ok));
             }
-        }
-
-        private List<StoreOp> ops(PgId pg, BlockRange range) {
-            long sequence = ++sequences[pg.index()];
-            LogEntry entry = new LogEntry(1, sequence, LogEntry.Kind.WRITE, range);
-            List<StoreOp> ops = new ArrayList<>(3);
-            ops.add(new StoreOp.Append(pg, entry, contents));
-            ops.add(new StoreOp.Committed(pg, sequence - 1));
-            if (sequence > LOG_KEPT && sequence % TRIM_INTERVAL == 0) {
-                ops.add(new StoreOp.TrimLog(pg, sequence - LOG_KEPT));
-            }
-            return ops;
         }
 
         private void end(boolean isSuccess) {

@@ -35,6 +35,9 @@ final class AshlarCluster {
     /** The value of the key {@code security} on an installed node. */
     static final String TLS = "{directory: tls}";
 
+    /** The options for the smallest heap that gets ZGC. */
+    static final List<String> SERVER_HEAP = List.of("--heap", "2g");
+
     private static final int PORT_OFFSET = 12000;
     private static final int ISCSI_PORT = 3260 + PORT_OFFSET;
     private static final int NVME_PORT = 4420 + PORT_OFFSET;

@@ -53,8 +53,7 @@ final class BackupBenchmark implements Runnable {
 
     @Override
     public void run() {
-        Path home = Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath();
-        Path measured = build == null ? home : build.toAbsolutePath();
+        Path measured = build == null ? SourceTree.HOME : build.toAbsolutePath();
         List<String> options = new ArrayList<>(List.of("--nodes", Integer.toString(nodes)));
         if (profile != null) {
             options.add(
@@ -62,7 +61,7 @@ final class BackupBenchmark implements Runnable {
                             + profile.toAbsolutePath().resolve("node-%p.jfr"));
         }
         for (int gibibytes : sizes) {
-            try (Workplace place = new Workplace(home)) {
+            try (Workplace place = new Workplace()) {
                 Path data = place.directory().resolve("s3");
                 Process server =
                         place.start(
@@ -70,7 +69,7 @@ final class BackupBenchmark implements Runnable {
                                 List.of(
                                         "env",
                                         "AWS_SECRET_ACCESS_KEY=" + SECRET,
-                                        home + "/bin/s3-server",
+                                        SourceTree.HOME + "/bin/s3-server",
                                         data.toString(),
                                         Integer.toString(S3_PORT)));
                 var cluster = new AshlarCluster(place, measured, 1, 0, "", options);
@@ -126,32 +125,7 @@ final class BackupBenchmark implements Runnable {
             List<String> rows = new ArrayList<>();
             cluster.create(name, mebibytes, Map.of());
             Store volume = cluster.volume(name);
-            Path image = place.directory().resolve("image");
-            place.run(
-                    LIMIT,
-                    List.of(
-                            "sh",
-                            "-c",
-                            "openssl enc -aes-128-ctr -K 0 -iv 0 < /dev/zero | head -c $1M > $0",
-                            image.toString(),
-                            Integer.toString(mebibytes)));
-            rows.add(
-                    row(
-                            "write from a host (qemu-img)",
-                            mebibytes,
-                            () ->
-                                    qemuImg(
-                                            "convert",
-                                            "-n",
-                                            "-W",
-                                            "-f",
-                                            "raw",
-                                            "-O",
-                                            "raw",
-                                            image.toString(),
-                                            url(volume))));
-            place.run(LIMIT, List.of("rm", image.toString()));
-
+            rows.add(fill(volume, mebibytes));
             cluster.evictPageCache();
             rows.add(
                     row(
@@ -188,7 +162,7 @@ final class BackupBenchmark implements Runnable {
                     "4k",
                     "-S",
                     (mebibytes * 1024 / CHANGES) + "k",
-                    url(volume));
+                    volume.lun().url());
             rows.add(
                     row(
                             "incremental, " + CHANGES + " scattered blocks",
@@ -216,6 +190,27 @@ final class BackupBenchmark implements Runnable {
             Workplace.sleep(Duration.ofSeconds(10));
             rows.addAll(restore(name, mebibytes, volume));
             return rows;
+        }
+
+        private String fill(Store volume, int mebibytes) {
+            String image = place.directory().resolve("image").toString();
+            String generate = "openssl enc -aes-128-ctr -K 0 -iv 0 < /dev/zero | head -c $1M > $0";
+            place.run(LIMIT, List.of("sh", "-c", generate, image, Integer.toString(mebibytes)));
+            Runnable write =
+                    () ->
+                            qemuImg(
+                                    "convert",
+                                    "-n",
+                                    "-W",
+                                    "-f",
+                                    "raw",
+                                    "-O",
+                                    "raw",
+                                    image,
+                                    volume.lun().url());
+            String row = row("write from a host (qemu-img)", mebibytes, write);
+            place.run(LIMIT, List.of("rm", image));
+            return row;
         }
 
         private List<String> restore(String name, int mebibytes, Store volume) {
@@ -253,7 +248,7 @@ final class BackupBenchmark implements Runnable {
                                                                     "read -P 7 "
                                                                             + mebibytes / 2
                                                                             + "M 4k",
-                                                                    url(volume)));
+                                                                    volume.lun().url()));
                                                 }));
                                 Workplace.await(
                                         "the volume is filled",
@@ -278,12 +273,6 @@ final class BackupBenchmark implements Runnable {
                     Workplace.sleep(Duration.ofSeconds(1));
                 }
             }
-        }
-
-        private static String url(Store volume) {
-            Lun lun = volume.lun();
-            return "iscsi://%s:%s/%s/%s"
-                    .formatted(lun.address(), lun.port(), lun.target(), lun.number());
         }
 
         private void qemuImg(String... arguments) {

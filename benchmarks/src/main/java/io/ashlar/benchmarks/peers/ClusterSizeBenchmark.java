@@ -2,7 +2,6 @@ package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.Programs;
 import io.ashlar.benchmarks.tools.Workplace;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -41,7 +40,6 @@ final class ClusterSizeBenchmark implements Runnable {
             description = "Of idle time per step; default: ${DEFAULT-VALUE}.")
     private int seconds = 20;
 
-    private final Path home = Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath();
     private int volumes;
 
     public static void main(String[] arguments) {
@@ -53,12 +51,12 @@ final class ClusterSizeBenchmark implements Runnable {
         System.out.println(
                 "| replicas per node | volumes | create: median, p99 | state | idle CPU per node | start |");
         System.out.println("| ---: | ---: | ---: | ---: | ---: | ---: |");
-        try (Workplace place = new Workplace(home)) {
+        try (Workplace place = new Workplace()) {
             AshlarCluster cluster = new AshlarCluster(place, MEBIBYTES);
             volumes = 1;
             steps.forEach(count -> measure(place, cluster, count));
         }
-        try (Workplace place = new Workplace(home)) {
+        try (Workplace place = new Workplace()) {
             AshlarCluster cluster = new AshlarCluster(place, MEBIBYTES);
             volumes = 1;
             cluster.split("default", GROUPS.getFirst());

@@ -1,9 +1,9 @@
 package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.BenchmarkException;
+import io.ashlar.benchmarks.tools.Load;
 import io.ashlar.benchmarks.tools.Programs;
 import io.ashlar.benchmarks.tools.Workplace;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,8 +63,7 @@ final class CodingBenchmark implements Runnable {
         if (rounds < 1 || warmUpSeconds < 1) {
             throw new BenchmarkException("--rounds and --warm-up must be at least 1");
         }
-        try (Workplace place =
-                new Workplace(Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath())) {
+        try (Workplace place = new Workplace()) {
             Initiator initiator = new Initiator(place, false);
             if (!isWithoutAshlar) {
                 measureAshlar(place, initiator);
@@ -138,11 +137,8 @@ final class CodingBenchmark implements Runnable {
         return loads.stream()
                 .flatMap(load ->
                         stores.stream()
-                                .map(store -> rate(initiator.run(store.lun(), load, SECONDS))));
-    }
-
-    private static double rate(Initiator.Report report) {
-        return report.operations() / report.seconds();
+                                .map(store ->
+                                        initiator.run(store.lun(), load, SECONDS).perSecond()));
     }
 
     /**
@@ -249,7 +245,7 @@ final class CodingBenchmark implements Runnable {
     }
 
     private static String summary(List<Initiator.Report> reports) {
-        List<Double> rates = reports.stream().map(CodingBenchmark::rate).toList();
+        List<Double> rates = reports.stream().map(Initiator.Report::perSecond).toList();
         return String.format(
                 Locale.ROOT,
                 "%,.0f/s (%,.0f to %,.0f), median %,.0f us",

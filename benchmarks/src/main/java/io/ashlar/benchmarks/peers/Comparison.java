@@ -1,13 +1,12 @@
 package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.BenchmarkException;
+import io.ashlar.benchmarks.tools.SystemCalls;
+import io.ashlar.benchmarks.tools.ThreadTimes;
 import io.ashlar.benchmarks.tools.Workplace;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,10 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores that run side by side and are loaded in turn, in short rounds, so that a change in the
- * machine's speed affects all alike. The median round of each is recorded.
- */
+/** Warms up and measures stores that run side by side, and records the median round of each. */
 final class Comparison {
     private static final Duration CALM = Duration.ofSeconds(10);
 
@@ -97,41 +93,34 @@ final class Comparison {
     }
 
     void measure(List<Subject> subjects, Row row, int rounds, int seconds) {
-        record Rounds(Subject subject, List<Measurement> results) {}
-        List<Rounds> all =
-                subjects.stream()
-                        .filter(subject -> subject.contestant.runs(row))
-                        .map(subject -> new Rounds(subject, new ArrayList<>()))
-                        .toList();
-        for (Rounds one : all) {
-            if (row.isCachedRead() && one.subject.cluster != null) {
-                initiator.fillCache(one.subject.store.lun());
+        List<Subject> running =
+                subjects.stream().filter(subject -> subject.contestant.runs(row)).toList();
+        for (Subject subject : running) {
+            if (row.isCachedRead() && subject.cluster != null) {
+                initiator.fillCache(subject.store.lun());
             }
         }
-        List<Rounds> order = new ArrayList<>(all);
-        for (int round = 0; round < rounds; round++) {
-            order.forEach(one -> one.results.add(once(one.subject, row, seconds)));
-            Collections.rotate(order, 1);
-        }
-        for (Rounds one : all) {
-            one.results.sort(Comparator.comparingDouble(Measurement::perSecond));
-            Measurement median = one.results.get(rounds / 2);
-            figures.put(one.subject.contestant, version(one.subject), row, median);
-            say(
-                    one.subject,
-                    row.text(),
-                    String.format(
-                            Locale.ROOT,
-                            "%,.0f per second (%,.0f to %,.0f), CPU us each: %.0f, initiator %.0f, others %.0f",
-                            median.perSecond(),
-                            one.results.getFirst().perSecond(),
-                            one.results.getLast().perSecond(),
-                            median.cpuMicros(),
-                            median.load().cpuSeconds() * 1e6 / median.load().operations(),
-                            median.otherCpuSeconds() * 1e6 / median.load().operations()));
-            if (row.isSteadyLoad() && row.load().isWrite() && one.subject.contestant.isCounted()) {
-                figures.putCounts(one.subject.contestant, row, count(one.subject, row));
-            }
+        Rounds.inTurns(running, rounds, subject -> once(subject, row, seconds))
+                .forEach((subject, results) -> record(subject, row, results));
+    }
+
+    private void record(Subject subject, Row row, Rounds results) {
+        Measurement median = results.median();
+        figures.put(subject.contestant, version(subject), row, median);
+        say(
+                subject,
+                row.text(),
+                String.format(
+                        Locale.ROOT,
+                        "%,.0f per second (%,.0f to %,.0f), CPU us each: %.0f, initiator %.0f, others %.0f",
+                        median.perSecond(),
+                        results.byRate().getFirst().perSecond(),
+                        results.byRate().getLast().perSecond(),
+                        median.cpuMicros(),
+                        median.load().cpuSeconds() * 1e6 / median.load().operations(),
+                        median.otherCpuSeconds() * 1e6 / median.load().operations()));
+        if (row.isSteadyLoad() && row.load().isWrite() && subject.contestant.isCounted()) {
+            figures.putCounts(subject.contestant, row, count(subject, row));
         }
     }
 
@@ -180,7 +169,7 @@ final class Comparison {
         var copied =
                 new Initiator.Report(
                         rebuild.bytes() >> 20, rebuild.bytes(), seconds, 0, 0, 0, 0, 0, 0);
-        var measured = new Measurement(copied, seconds, 0, 0, -1, -1, 0, ThreadTimes.Use.NONE);
+        var measured = new Measurement(copied, seconds, 0, 0, 0, -1, -1, 0, ThreadTimes.Use.NONE);
         figures.put(subject.contestant, version(subject), Row.REBUILD, measured);
         say(
                 subject,

@@ -1,15 +1,18 @@
 package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.BenchmarkException;
+import io.ashlar.benchmarks.tools.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -22,6 +25,18 @@ final class Figures {
     private static final String BEGIN = "<!-- bench peers -->";
     private static final String END = "<!-- end -->";
     private static final String IDLE_WITH = "idle-with-";
+    private static final List<String> LOADS =
+            List.of(
+                    "load, in flight",
+                    "store",
+                    "per second",
+                    "/ floor",
+                    "CPU us each",
+                    "p50 us",
+                    "p99",
+                    "p99.9",
+                    "disk bytes per byte");
+    private static final List<String> OTHERS = List.of("besides", "store", "measured");
 
     private final Path file;
     private final SortedMap<String, Of> stores = new TreeMap<>();
@@ -37,6 +52,49 @@ final class Figures {
             String version,
             SortedMap<String, Measurement> rows,
             SortedMap<String, Counts> counts) {}
+
+    /** The results that a document already has: its tables' rows by column, and its list. */
+    private record Earlier(List<Map<String, String>> rows, List<String> lines) {
+        static final Earlier NOTHING = parse("");
+
+        static Earlier parse(String markdown) {
+            List<String> lines = markdown.replace("\n  ", " ").lines().toList();
+            List<Map<String, String>> rows = new ArrayList<>();
+            String[] head = {};
+            for (String line : lines) {
+                String[] cells = line.split(" *\\| *", -1);
+                if (cells.length != head.length) {
+                    head = cells;
+                    continue;
+                }
+                Map<String, String> row = new HashMap<>();
+                for (int i = 0; i < cells.length; i++) {
+                    row.put(head[i], cells[i]);
+                }
+                rows.add(row);
+            }
+            return new Earlier(rows, lines);
+        }
+
+        /** A store's rows in the table whose third column is that of {@code columns}. */
+        Stream<String[]> rows(List<String> columns, String store) {
+            return rows.stream()
+                    .filter(row ->
+                            row.containsKey(columns.get(2)) && store.equals(row.get("store")))
+                    .map(row ->
+                            columns.stream()
+                                    .map(name -> row.getOrDefault(name, ""))
+                                    .toArray(String[]::new));
+        }
+
+        Optional<String> version(String store) {
+            String prefix = "- " + store + ": ";
+            return lines.stream()
+                    .filter(line -> line.startsWith(prefix))
+                    .map(line -> line.substring(prefix.length()))
+                    .findFirst();
+        }
+    }
 
     /**
      * @param keep whether to keep the file's earlier results
@@ -98,14 +156,15 @@ final class Figures {
         return of == null ? null : of.rows().get(row.id());
     }
 
+    /** The results, then what is not published: ratios with their goals, and counters. */
     @Override
     public String toString() {
-        return loads() + "\n" + ratios() + counts() + others() + "\n" + versions();
+        return results(Earlier.NOTHING) + "\n" + ratios() + counts();
     }
 
     /**
      * Replaces the text between {@code <!-- bench peers -->} and {@code <!-- end -->} in a document
-     * with the tables.
+     * with the results. A store that was not measured keeps what the document says about it.
      */
     void publish(Path document) {
         checkPublishable();
@@ -116,117 +175,104 @@ final class Figures {
             if (from < BEGIN.length() || to < 0) {
                 throw new BenchmarkException(document + " lacks the line " + BEGIN + " or " + END);
             }
+            String results = results(Earlier.parse(text.substring(from, to)));
             Files.writeString(
-                    document, text.substring(0, from) + "\n\n" + this + "\n" + text.substring(to));
+                    document,
+                    text.substring(0, from) + "\n\n" + results + "\n" + text.substring(to));
         } catch (IOException e) {
             throw new BenchmarkException(document + " cannot be written: " + e.getMessage());
         }
     }
 
-    private String loads() {
-        List<List<String>> lines = new ArrayList<>();
-        lines.add(
-                List.of(
-                        "load, in flight",
-                        "store",
-                        "per second",
-                        "/ Ceph",
-                        "goal",
-                        "CPU us each",
-                        "/ Ceph",
-                        "goal",
-                        "p50 us",
-                        "p99",
-                        "p99.9",
-                        "disk bytes per byte"));
+    private String results(Earlier former) {
+        return loads(former) + others(former) + versions(former);
+    }
+
+    private String loads(Earlier former) {
+        Table table = new Table(2, LOADS.toArray(String[]::new));
         for (Row row : Row.values()) {
             for (Contestant store : Contestant.values()) {
                 Measurement measured = get(store, row);
-                if (row.isSteadyLoad() && measured != null) {
-                    lines.add(line(row, store, measured, get(Contestant.CEPH, row)));
+                if (!stores.containsKey(store.id())) {
+                    former.rows(LOADS, store.text())
+                            .filter(cells -> cells[0].equals(row.text()))
+                            .forEach(table::add);
+                } else if (row.isSteadyLoad() && measured != null) {
+                    table.add(line(row, store, measured));
                 }
             }
         }
-        return table(lines);
+        return table.toString();
     }
 
-    private static List<String> line(
-            Row row, Contestant store, Measurement measured, @Nullable Measurement ceph) {
-        boolean isCompared = store.isAshlar() && ceph != null;
+    private String[] line(Row row, Contestant store, Measurement measured) {
+        Measurement floor = get(Contestant.FLOOR, row);
         Initiator.Report load = measured.load();
         long diskBytes =
                 row.load().isWrite()
                         ? measured.diskBytes()
                         : row.isUncached() ? measured.diskBytesRead() : -1;
-        return List.of(
-                row.text(),
-                store.text(),
-                number(measured.perSecond()),
-                isCompared && ceph != null ? ratio(measured.perSecond() / ceph.perSecond()) : "",
-                store.isAshlar() ? goal(row.rateGoal()) : "",
-                number(measured.cpuMicros()),
-                isCompared && ceph != null ? ratio(measured.cpuMicros() / ceph.cpuMicros()) : "",
-                store.isAshlar() ? goal(row.cpuGoal()) : "",
-                number(load.p50()),
-                number(load.p99()),
-                number(load.p999()),
-                diskBytes >= 0
-                        ? String.format(Locale.ROOT, "%.1f", (double) diskBytes / load.bytes())
-                        : "");
+        return new String[] {
+            row.text(),
+            store.text(),
+            number(measured.perSecond()),
+            store.isAshlar() && floor != null
+                    ? hundredths(measured.perSecond() / floor.perSecond())
+                    : "",
+            number(measured.cpuMicros()),
+            number(load.p50()),
+            number(load.p99()),
+            number(load.p999()),
+            diskBytes >= 0
+                    ? String.format(Locale.ROOT, "%.1f", (double) diskBytes / load.bytes())
+                    : ""
+        };
     }
 
-    /** Ashlar relative to the floor and to a baseline build, and NVMe/TCP relative to iSCSI. */
     private String ratios() {
-        List<List<String>> lines = new ArrayList<>();
-        lines.add(List.of("load, in flight", "ratio", "rate", "goal", "CPU each", "goal"));
+        Table table = new Table(2, "load, in flight", "ratio", "rate", "goal", "CPU each", "goal");
         for (Row row : Row.values()) {
             if (row.isSteadyLoad()) {
-                Measurement ashlar = get(Contestant.ASHLAR, row);
                 addRatio(
-                        lines,
+                        table,
                         row,
-                        "Ashlar / floor",
-                        ashlar,
-                        get(Contestant.FLOOR, row),
+                        Contestant.ASHLAR,
+                        Contestant.FLOOR,
                         row.floorRateGoal(),
                         row.floorCpuGoal());
                 addRatio(
-                        lines,
+                        table,
                         row,
-                        "Ashlar / baseline",
-                        ashlar,
-                        get(Contestant.BASELINE, row),
-                        0,
-                        0);
-                addRatio(lines, row, "NVMe/TCP / iSCSI", get(Contestant.NVME, row), ashlar, 1, 0);
+                        Contestant.ASHLAR,
+                        Contestant.CEPH,
+                        row.rateGoal(),
+                        row.cpuGoal());
+                addRatio(table, row, Contestant.ASHLAR, Contestant.BASELINE, 0, 0);
+                addRatio(table, row, Contestant.NVME, Contestant.ASHLAR, 1, 0);
             }
         }
-        return lines.size() > 1 ? table(lines) + "\n" : "";
+        return table
+                + "Other goals: %s of the warm rate after a restart, %s of a processor when idle.\n\n"
+                        .formatted(goal(Row.FIRST.rateGoal()), goal(Row.IDLE.cpuGoal()));
     }
 
-    private static void addRatio(
-            List<List<String>> lines,
+    private void addRatio(
+            Table table,
             Row row,
-            String name,
-            @Nullable Measurement measured,
-            @Nullable Measurement reference,
+            Contestant store,
+            Contestant other,
             double rateGoal,
             double cpuGoal) {
+        Measurement measured = get(store, row);
+        Measurement reference = get(other, row);
         if (measured != null && reference != null) {
-            lines.add(
-                    List.of(
-                            row.text(),
-                            name,
-                            String.format(
-                                    Locale.ROOT,
-                                    "%.2f",
-                                    measured.perSecond() / reference.perSecond()),
-                            goal(rateGoal),
-                            String.format(
-                                    Locale.ROOT,
-                                    "%.2f",
-                                    measured.cpuMicros() / reference.cpuMicros()),
-                            goal(cpuGoal)));
+            table.add(
+                    row.text(),
+                    store.id() + " / " + other.id(),
+                    hundredths(measured.perSecond() / reference.perSecond()),
+                    goal(rateGoal),
+                    hundredths(measured.cpuMicros() / reference.cpuMicros()),
+                    goal(cpuGoal));
         }
     }
 
@@ -235,7 +281,7 @@ final class Figures {
         List<String> head = new ArrayList<>(List.of("load, in flight", "store"));
         Arrays.stream(Counts.Event.values()).forEach(event -> head.add(event.text()));
         head.addAll(List.of("busiest thread, CPU us", "its name"));
-        List<List<String>> lines = new ArrayList<>(List.of(head));
+        Table table = new Table(2, head.toArray(String[]::new));
         for (Row row : Row.values()) {
             for (Contestant store : Contestant.values()) {
                 Measurement measured = get(store, row);
@@ -243,11 +289,11 @@ final class Figures {
                         && store.isCounted()
                         && measured != null
                         && measured.busiest().cpuSeconds() > 0) {
-                    lines.add(countsLine(row, store, measured));
+                    table.add(countsLine(row, store, measured).toArray(String[]::new));
                 }
             }
         }
-        return lines.size() > 1 ? table(lines) + "\n" : "";
+        return table.toString();
     }
 
     private List<String> countsLine(Row row, Contestant store, Measurement measured) {
@@ -255,74 +301,67 @@ final class Figures {
         List<String> line = new ArrayList<>(List.of(row.text(), store.text()));
         for (Counts.Event event : Counts.Event.values()) {
             Double count = counts == null ? null : counts.perRequest().get(event);
-            line.add(count == null ? "" : count < 1 ? ratio(count) : number(count));
+            line.add(count == null ? "" : count < 1 ? hundredths(count) : number(count));
         }
         line.addAll(List.of(number(measured.busiestMicros()), measured.busiest().name()));
         return line;
     }
 
-    private String others() {
-        List<List<String>> lines = new ArrayList<>();
-        lines.add(List.of("besides", "store", "measured", "goal"));
+    private String others(Earlier former) {
+        Table table = new Table(3, OTHERS.toArray(String[]::new));
         for (Contestant store : Contestant.values()) {
-            Measurement first = get(store, Row.FIRST);
-            if (first != null) {
-                lines.add(firstLine(store, first));
-            }
-            Measurement rebuild = get(store, Row.REBUILD);
-            if (rebuild != null) {
-                String rate =
-                        number(rebuild.perSecond())
-                                + " MiB/s, "
-                                + number(rebuild.load().operations())
-                                + " MiB";
-                lines.add(List.of(Row.REBUILD.text(), store.text(), rate, ""));
-            }
             Of of = stores.get(store.id());
-            for (Map.Entry<String, Measurement> row :
-                    of == null ? List.<Map.Entry<String, Measurement>>of() : of.rows().entrySet()) {
-                if (row.getKey().startsWith(Row.IDLE.id())) {
-                    lines.add(
-                            List.of(
-                                    row.getKey().equals(Row.IDLE.id())
-                                            ? "idle"
-                                            : "idle, with "
-                                                    + row.getKey().substring(IDLE_WITH.length())
-                                                    + " volumes",
+            if (of == null) {
+                former.rows(OTHERS, store.text()).forEach(table::add);
+                continue;
+            }
+            of.rows()
+                    .forEach((id, measured) -> {
+                        if (id.equals(Row.FIRST.id())) {
+                            table.add(
+                                    Row.FIRST.text(), store.text(), afterRestart(store, measured));
+                        } else if (id.equals(Row.REBUILD.id())) {
+                            table.add(
+                                    Row.REBUILD.text(),
+                                    store.text(),
+                                    "%s MiB/s, %s MiB"
+                                            .formatted(
+                                                    number(measured.perSecond()),
+                                                    number(measured.load().operations())));
+                        } else if (id.startsWith(Row.IDLE.id())) {
+                            table.add(
+                                    id.replaceFirst(IDLE_WITH + "(.*)", "idle, with $1 volumes"),
                                     store.text(),
                                     String.format(
                                             Locale.ROOT,
                                             "%.3f of a processor, %s MiB resident",
-                                            row.getValue().cores(),
-                                            number(row.getValue().memoryBytes() / 1048576.0)),
-                                    store.isAshlar() ? ratio(Row.IDLE.cpuGoal()) : ""));
-                }
-            }
+                                            measured.cores(),
+                                            number(measured.memoryBytes() / 1048576.0)));
+                        }
+                    });
         }
-        return lines.size() > 1 ? table(lines) : "";
+        return table.toString();
     }
 
-    private List<String> firstLine(Contestant store, Measurement first) {
+    private String afterRestart(Contestant store, Measurement first) {
         Measurement warm = get(store, Row.WRITE_4K_32);
-        String share =
-                warm == null
+        return number(first.perSecond())
+                + " per second"
+                + (warm == null
                         ? ""
-                        : ", " + ratio(first.perSecond() / warm.perSecond()) + " of the warm rate";
-        return List.of(
-                Row.FIRST.text(),
-                store.text(),
-                number(first.perSecond()) + " per second" + share,
-                ratio(Row.FIRST.rateGoal()));
+                        : ", "
+                                + hundredths(first.perSecond() / warm.perSecond())
+                                + " of the warm rate");
     }
 
-    private String versions() {
+    private String versions(Earlier former) {
         StringBuilder text = new StringBuilder("- On ").append(processors()).append("\n");
-        stores.forEach((id, of) ->
-                text.append("- ")
-                        .append(Contestant.of(id).text())
-                        .append(": ")
-                        .append(of.version())
-                        .append("\n"));
+        for (Contestant store : Contestant.values()) {
+            Optional.ofNullable(stores.get(store.id()))
+                    .map(Of::version)
+                    .or(() -> former.version(store.text()))
+                    .ifPresent(version -> text.append("- " + store.text() + ": " + version + "\n"));
+        }
         // The documentation's lines have at most 120 characters.
         return text.toString().replaceAll("(?m)^(?=.{121})(.{1,120}) ", "$1\n  ");
     }
@@ -342,46 +381,14 @@ final class Figures {
     }
 
     private static String goal(double goal) {
-        return goal == 0 ? "" : ratio(goal);
+        return goal == 0 ? "" : hundredths(goal);
     }
 
-    private static String ratio(double value) {
-        return value < 0.1
-                ? String.format(Locale.ROOT, "%.3f", value)
-                : value < 1
-                        ? String.format(Locale.ROOT, "%.2f", value)
-                        : String.format(Locale.ROOT, "%.1f", value);
+    private static String hundredths(double value) {
+        return String.format(Locale.ROOT, "%.2f", value);
     }
 
     private static String number(double value) {
         return String.format(Locale.ROOT, value < 10 ? "%.1f" : "%,.0f", value);
-    }
-
-    private static String table(List<List<String>> lines) {
-        int columns = lines.getFirst().size();
-        int[] widths = new int[columns];
-        for (List<String> line : lines) {
-            for (int i = 0; i < columns; i++) {
-                widths[i] = Math.max(widths[i], line.get(i).length());
-            }
-        }
-        StringBuilder text = new StringBuilder();
-        for (int at = 0; at < lines.size(); at++) {
-            for (int i = 0; i < columns; i++) {
-                String cell = lines.get(at).get(i);
-                String blanks = " ".repeat(widths[i] - cell.length());
-                boolean isText = i < 2 || columns < 5;
-                text.append("| ").append(isText ? cell + blanks : blanks + cell).append(" ");
-            }
-            text.append("|\n");
-            if (at == 0) {
-                for (int i = 0; i < columns; i++) {
-                    text.append(i < 2 || columns < 5 ? "| " : "|").append("-".repeat(widths[i]));
-                    text.append(i < 2 || columns < 5 ? " " : "-:");
-                }
-                text.append("|\n");
-            }
-        }
-        return text.toString();
     }
 }

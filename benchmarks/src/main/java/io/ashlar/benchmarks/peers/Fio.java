@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.benchmarks.tools.Load;
 import io.ashlar.benchmarks.tools.Workplace;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,8 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.benchmarks.tools.Load;
 import io.ashlar.benchmarks.tools.Programs;
+import io.ashlar.benchmarks.tools.ThreadTimes;
 import io.ashlar.benchmarks.tools.Workplace;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,6 +80,7 @@ final class Floor implements Store {
                 measured.load(),
                 measured.seconds(),
                 measured.load().cpuSeconds(),
+                0,
                 measured.otherCpuSeconds(),
                 measured.diskBytes(),
                 measured.diskBytesRead(),

@@ -2,6 +2,7 @@ package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.BenchmarkException;
 import io.ashlar.benchmarks.tools.Programs;
+import io.ashlar.benchmarks.tools.SourceTree;
 import io.ashlar.benchmarks.tools.Workplace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,8 +64,7 @@ final class GuardBenchmark implements Runnable {
                             + " default: ${DEFAULT-VALUE}.")
     private int runs = 3;
 
-    private final Path home = Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath();
-    private final Path file = home.resolve("benchmarks/guard.properties");
+    private final Path file = SourceTree.HOME.resolve("benchmarks/guard.properties");
 
     public static void main(String[] arguments) {
         System.exit(Programs.run(new GuardBenchmark(), arguments));
@@ -95,7 +95,7 @@ final class GuardBenchmark implements Runnable {
 
     /** Returns the median of each row's paired runs. */
     private Map<Row, Cost> measure() {
-        try (Workplace place = new Workplace(home)) {
+        try (Workplace place = new Workplace()) {
             Initiator initiator = new Initiator(place, false);
             Store tgt = TgtServer.ofFile(place, MEBIBYTES);
             initiator.fill(tgt.lun());
@@ -117,7 +117,9 @@ final class GuardBenchmark implements Runnable {
                     Initiator.Report ours = initiator.run(ashlar.lun(), row.load(), SECONDS);
                     taken = cluster.heapTakenBytes() - taken;
                     heapBytes.add((double) taken / ours.operations());
-                    ratios.add(rate(ours) / rate(initiator.run(tgt.lun(), row.load(), SECONDS)));
+                    ratios.add(
+                            ours.perSecond()
+                                    / initiator.run(tgt.lun(), row.load(), SECONDS).perSecond());
                 }
                 medians.put(row, new Cost(median(ratios), median(heapBytes)));
                 System.out.println(
@@ -133,10 +135,6 @@ final class GuardBenchmark implements Runnable {
             }
             return medians;
         }
-    }
-
-    private static double rate(Initiator.Report report) {
-        return report.operations() / report.seconds();
     }
 
     static double median(List<Double> values) {

@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.BenchmarkException;
+import io.ashlar.benchmarks.tools.Load;
 import io.ashlar.benchmarks.tools.Programs;
 import io.ashlar.benchmarks.tools.Workplace;
 import java.io.IOException;
@@ -46,6 +47,10 @@ final class Initiator {
             long repeated,
             double cpuSeconds) {
         static final Report NONE = new Report(0, 0, 0, 0, 0, 0, 0, 0, 0);
+
+        double perSecond() {
+            return operations / seconds;
+        }
     }
 
     Initiator(Workplace place, boolean isFio) {
@@ -74,8 +79,8 @@ final class Initiator {
     }
 
     /** Overwrites every 4 KiB block once, in random order. */
-    void age(Lun lun) {
-        own(lun, new Load("age", 4096, 64), FILL_SECONDS_MAX);
+    Report age(Lun lun) {
+        return own(lun, new Load("age", 4096, 64), FILL_SECONDS_MAX);
     }
 
     Report run(Lun lun, Load load, int seconds) {

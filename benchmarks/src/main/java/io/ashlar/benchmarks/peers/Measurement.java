@@ -1,11 +1,14 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.benchmarks.tools.ThreadTimes;
+
 /**
  * A store's performance and resource use during one run.
  *
  * @param load the initiator's report; all zeros when idle
  * @param seconds the duration
  * @param cpuSeconds user and system time of the store's processes
+ * @param systemSeconds the system time alone
  * @param otherCpuSeconds the machine's remaining CPU time without the initiator's: kernel threads
  *     and noise
  * @param diskBytes written to the disk by any process; negative if unknown
@@ -17,6 +20,7 @@ record Measurement(
         Initiator.Report load,
         double seconds,
         double cpuSeconds,
+        double systemSeconds,
         double otherCpuSeconds,
         long diskBytes,
         long diskBytesRead,
@@ -24,11 +28,15 @@ record Measurement(
         ThreadTimes.Use busiest) {
 
     double perSecond() {
-        return load.operations() / load.seconds();
+        return load.perSecond();
     }
 
     double cpuMicros() {
         return cpuSeconds * 1e6 / load.operations();
+    }
+
+    double systemMicros() {
+        return systemSeconds * 1e6 / load.operations();
     }
 
     /** The busiest thread's CPU time per operation, which bounds the rate on any machine. */

@@ -1,6 +1,7 @@
 package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.BenchmarkException;
+import io.ashlar.benchmarks.tools.ThreadTimes;
 import io.ashlar.benchmarks.tools.Workplace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,10 @@ final class Meter {
     /** The unit of CPU time in /proc (USER_HZ). */
     private static final double TICKS_PER_SECOND = 100;
 
+    /** Fields of a process's {@code stat} file, after its name. */
+    private static final int USER_TICKS = 11;
+
+    private static final int SYSTEM_TICKS = 12;
     private static final int SECTOR_BYTES = 512;
 
     /** Columns of a block device's {@code stat} file. */
@@ -37,12 +42,14 @@ final class Meter {
         long diskBytes = diskBytes(SECTORS_WRITTEN);
         long diskBytesRead = diskBytes(SECTORS_READ);
         ThreadTimes threads = ThreadTimes.of(store.processes());
-        double cpu = storeCpu();
+        double user = storeCpu(USER_TICKS);
+        double system = storeCpu(SYSTEM_TICKS);
         double machineCpu = machineCpu();
         long begun = System.nanoTime();
         Initiator.Report report = load.get();
         double seconds = (System.nanoTime() - begun) / 1e9;
-        double cpuSeconds = storeCpu() - cpu;
+        double systemSeconds = storeCpu(SYSTEM_TICKS) - system;
+        double cpuSeconds = storeCpu(USER_TICKS) - user + systemSeconds;
         double others = machineCpu() - machineCpu - cpuSeconds - report.cpuSeconds();
         ThreadTimes.Use busiest = ThreadTimes.of(store.processes()).since(threads).busiest();
         sync();
@@ -52,6 +59,7 @@ final class Meter {
                 report,
                 seconds,
                 cpuSeconds,
+                systemSeconds,
                 Math.max(0, others),
                 written,
                 read,
@@ -71,13 +79,13 @@ final class Meter {
         place.run(SYNC_LIMIT, List.of("sync", "-f", place.directory().toString()));
     }
 
-    private double storeCpu() {
+    private double storeCpu(int field) {
         double ticks = 0;
         for (long process : store.processes()) {
             String stat = read(Path.of("/proc/" + process + "/stat"));
-            // The name may contain anything, so count from its end: user and system time.
+            // The name may contain anything, so count from its end.
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-            ticks += Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
+            ticks += Long.parseLong(fields[field]);
         }
         return ticks / TICKS_PER_SECOND;
     }

@@ -1,5 +1,6 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.benchmarks.tools.Load;
 import io.ashlar.benchmarks.tools.Programs;
 import io.ashlar.benchmarks.tools.SourceTree;
 import io.ashlar.benchmarks.tools.Workplace;
@@ -55,9 +56,8 @@ final class MirrorBenchmark implements Runnable {
 
     @Override
     public void run() {
-        Path home = Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath();
-        try (Workplace place = new Workplace(home)) {
-            Path measured = build == null ? home : build.toAbsolutePath();
+        try (Workplace place = new Workplace()) {
+            Path measured = build == null ? SourceTree.HOME : build.toAbsolutePath();
             var source =
                     new AshlarCluster(place, measured, 1, 0, AshlarCluster.TLS, options("source"));
             var destination =

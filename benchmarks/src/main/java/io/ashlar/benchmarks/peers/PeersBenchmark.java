@@ -5,7 +5,6 @@ import io.ashlar.benchmarks.tools.BenchmarkException;
 import io.ashlar.benchmarks.tools.Programs;
 import io.ashlar.benchmarks.tools.SourceTree;
 import io.ashlar.benchmarks.tools.Workplace;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,9 +32,6 @@ final class PeersBenchmark implements Runnable {
     private static final String DEMO = "demo";
 
     private static final int WHOLE_PASS_SECONDS = 120;
-
-    /** The smallest heap that gets ZGC. */
-    private static final String SERVER_HEAP = "2g";
 
     @Option(
             names = "--stores",
@@ -120,15 +116,13 @@ final class PeersBenchmark implements Runnable {
     @Option(
             names = "--publish",
             description =
-                    "Put the tables into docs/figures.md, too. The build must be committed, and every store steady.")
+                    "Put the results into docs/figures.md, where they replace those of the same stores. The build must be committed, and every store steady.")
     private boolean publish;
 
     @Option(
             names = "--fio",
             description = "Load with fio by way of qemu-nbd, to check our own initiator by it.")
     private boolean fio;
-
-    private final Path home = Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath();
 
     public static void main(String[] arguments) {
         System.exit(Programs.run(new PeersBenchmark(), arguments));
@@ -158,7 +152,8 @@ final class PeersBenchmark implements Runnable {
         List<Row> wanted = List.copyOf(chosen);
         Figures figures =
                 new Figures(
-                        home.resolve("benchmarks/target")
+                        SourceTree.HOME
+                                .resolve("benchmarks/target")
                                 .resolve(fio ? "peers-fio.json" : "peers.json"),
                         add);
         if (publish) {
@@ -170,12 +165,12 @@ final class PeersBenchmark implements Runnable {
                         .filter(one -> one == Contestant.CEPH || one == Contestant.TGT)
                         .toList();
         peers.forEach(contestants::remove);
-        try (Workplace place = new Workplace(home)) {
+        try (Workplace place = new Workplace()) {
             sideBySide(place, contestants, wanted, figures);
         }
         for (Contestant peer : peers) {
             if (wanted.stream().anyMatch(peer::runs)) {
-                try (Workplace place = new Workplace(home)) {
+                try (Workplace place = new Workplace()) {
                     peer(place, peer, wanted, figures);
                 }
             }
@@ -183,7 +178,7 @@ final class PeersBenchmark implements Runnable {
         System.out.println();
         System.out.print(figures);
         if (publish) {
-            figures.publish(home.resolve("docs/figures.md"));
+            figures.publish(SourceTree.HOME.resolve("docs/figures.md"));
         }
     }
 
@@ -191,8 +186,8 @@ final class PeersBenchmark implements Runnable {
     private void checkPublishable(Figures earlier) {
         Publishable.check(settings());
         earlier.checkPublishable();
-        try (Workplace place = new Workplace(home)) {
-            Stream.of(home, build, baseline)
+        try (Workplace place = new Workplace()) {
+            Stream.of(SourceTree.HOME, build, baseline)
                     .filter(Objects::nonNull)
                     .forEach(tree -> SourceTree.checkPublishable(SourceTree.version(place, tree)));
         }
@@ -226,8 +221,8 @@ final class PeersBenchmark implements Runnable {
                 contestants.stream()
                         .filter(one -> one.isAshlar() && one != Contestant.BASELINE)
                         .toList();
-        Path tree = built(build == null ? home : build);
-        Path other = baseline == null ? null : built(baseline);
+        Path tree = SourceTree.built(build == null ? SourceTree.HOME : build);
+        Path other = baseline == null ? null : SourceTree.built(baseline);
         if (!own.isEmpty()) {
             clusters.add(start(place, tree, 0));
             subjects.addAll(prepare(comparison, initiator, clusters.getLast(), own, wanted));
@@ -316,7 +311,7 @@ final class PeersBenchmark implements Runnable {
     private AshlarCluster start(Workplace place, Path tree, int slot) {
         List<String> options = new ArrayList<>();
         if (!hasDevSettings) {
-            options.addAll(List.of("--heap", SERVER_HEAP));
+            options.addAll(AshlarCluster.SERVER_HEAP);
         }
         if (eventLoops != null) {
             options.addAll(List.of("--event-loops", eventLoops.toString()));
@@ -332,13 +327,5 @@ final class PeersBenchmark implements Runnable {
 
     private static boolean hasOwnVolume(Contestant contestant) {
         return !contestant.settings().isEmpty();
-    }
-
-    private static Path built(Path tree) {
-        if (!Files.isDirectory(tree.resolve("cli/target/dist/lib"))) {
-            throw new BenchmarkException(
-                    tree + " is not a built source tree; run 'bin/ashlar --version' there");
-        }
-        return tree.toAbsolutePath().normalize();
     }
 }

@@ -1,9 +1,9 @@
 package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.BenchmarkException;
+import io.ashlar.benchmarks.tools.Load;
 import io.ashlar.benchmarks.tools.Programs;
 import io.ashlar.benchmarks.tools.Workplace;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,8 +82,7 @@ final class QosBenchmark implements Runnable {
         if (rounds < 1 || seconds < 1 || warmUpSeconds < 1) {
             throw new BenchmarkException("--rounds, --seconds and --warm-up must be at least 1");
         }
-        try (Workplace place =
-                new Workplace(Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath())) {
+        try (Workplace place = new Workplace()) {
             var initiator = new Initiator(place, false);
             var cluster = new AshlarCluster(place, MEBIBYTES, 0, AshlarCluster.TLS);
             cluster.create("second", MEBIBYTES, Map.of());

@@ -2,7 +2,6 @@ package io.ashlar.benchmarks.peers;
 
 import io.ashlar.benchmarks.tools.Programs;
 import io.ashlar.benchmarks.tools.Workplace;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -41,15 +40,13 @@ final class ScaleBenchmark implements Runnable {
             description = "For each load; default: ${DEFAULT-VALUE}.")
     private int seconds = 5;
 
-    private final Path home = Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath();
-
     public static void main(String[] arguments) {
         System.exit(Programs.run(new ScaleBenchmark(), arguments));
     }
 
     @Override
     public void run() {
-        try (Workplace place = new Workplace(home)) {
+        try (Workplace place = new Workplace()) {
             Initiator initiator = new Initiator(place, false);
             AshlarCluster cluster = new AshlarCluster(place, MEBIBYTES);
             Store demo = cluster.volume("demo");

@@ -3,13 +3,9 @@ package io.ashlar.benchmarks.peers;
 import io.ashlar.benchmarks.tools.BenchmarkException;
 import io.ashlar.benchmarks.tools.Programs;
 import io.ashlar.benchmarks.tools.Workplace;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -34,7 +30,7 @@ final class TlsBenchmark implements Runnable {
             description = "Seconds per row and cluster; default: ${DEFAULT-VALUE}.")
     private int warmUpSeconds = 12;
 
-    private record Subject(String name, Store store, List<Measurement> results) {}
+    private record Subject(String name, Store store) {}
 
     public static void main(String[] arguments) {
         System.exit(Programs.run(new TlsBenchmark(), arguments));
@@ -42,11 +38,11 @@ final class TlsBenchmark implements Runnable {
 
     @Override
     public void run() {
-        if (rounds < 1 || seconds < 1 || warmUpSeconds < 1) {
-            throw new BenchmarkException("--rounds, --seconds and --warm-up must be at least 1");
+        if (rounds < 2 || seconds < 1 || warmUpSeconds < 1) {
+            throw new BenchmarkException(
+                    "--rounds must be at least 2, --seconds and --warm-up at least 1");
         }
-        Path home = Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath();
-        try (Workplace place = new Workplace(home)) {
+        try (Workplace place = new Workplace()) {
             Initiator initiator = new Initiator(place, false);
             List<Subject> subjects =
                     List.of(
@@ -62,59 +58,36 @@ final class TlsBenchmark implements Runnable {
                 ROWS.forEach(row -> initiator.run(subject.store.lun(), row.load(), warmUpSeconds));
             }
             for (Row row : ROWS) {
-                measure(place, initiator, row, subjects);
-                print(row, subjects);
+                print(
+                        row,
+                        subjects,
+                        Rounds.inTurns(
+                                subjects,
+                                rounds,
+                                subject -> {
+                                    Lun lun = subject.store.lun();
+                                    return new Meter(place, subject.store)
+                                            .of(() -> initiator.run(lun, row.load(), seconds));
+                                }));
             }
         }
     }
 
     private static Subject start(Workplace place, String name, int slot, String security) {
-        Store store = new AshlarCluster(place, MEBIBYTES, slot, security).volume("demo");
-        return new Subject(name, store, new ArrayList<>());
+        return new Subject(
+                name, new AshlarCluster(place, MEBIBYTES, slot, security).volume("demo"));
     }
 
-    /** The order rotates, so that no cluster always follows the same one. */
-    private void measure(Workplace place, Initiator initiator, Row row, List<Subject> subjects) {
-        subjects.forEach(subject -> subject.results.clear());
-        List<Subject> order = new ArrayList<>(subjects);
-        for (int round = 0; round < rounds; round++) {
-            Collections.rotate(order, 1);
-            for (Subject subject : order) {
-                Lun lun = subject.store.lun();
-                subject.results.add(
-                        new Meter(place, subject.store)
-                                .of(() -> initiator.run(lun, row.load(), seconds)));
-            }
-        }
-    }
-
-    private void print(Row row, List<Subject> subjects) {
-        Subject open = subjects.getFirst();
-        double rate =
-                GuardBenchmark.median(open.results.stream().map(Measurement::perSecond).toList());
-        System.out.printf(Locale.ROOT, "%s: open, %,.0f per second%n", row.text(), rate);
-        for (Subject subject : subjects.subList(1, subjects.size())) {
-            System.out.printf(
-                    "  %s: rate %s, CPU per operation %s%n",
-                    subject.name,
-                    ratio(subject, open, Measurement::perSecond),
-                    ratio(subject, open, Measurement::cpuMicros));
-        }
-    }
-
-    /** The median of the rounds, with their range. */
-    private String ratio(Subject subject, Subject open, ToDoubleFunction<Measurement> value) {
-        List<Double> ratios =
-                IntStream.range(0, rounds)
-                        .mapToObj(i ->
-                                value.applyAsDouble(subject.results.get(i))
-                                        / value.applyAsDouble(open.results.get(i)))
-                        .toList();
-        return String.format(
-                Locale.ROOT,
-                "%.2f (%.2f to %.2f)",
-                GuardBenchmark.median(ratios),
-                Collections.min(ratios),
-                Collections.max(ratios));
+    private static void print(Row row, List<Subject> subjects, Map<Subject, Rounds> results) {
+        Rounds open = Objects.requireNonNull(results.remove(subjects.getFirst()));
+        System.out.printf(
+                "%s: open, %s per second%n",
+                row.text(), open.of(Measurement::perSecond).format("%,.0f"));
+        results.forEach((subject, measured) ->
+                System.out.printf(
+                        "  %s: rate %s, CPU per operation %s%n",
+                        subject.name,
+                        measured.relativeTo(open, Measurement::perSecond).format("%.2f"),
+                        measured.relativeTo(open, Measurement::cpuMicros).format("%.2f")));
     }
 }

@@ -1,7 +1,4 @@
-/**
- * Compares Ashlar with other stores: each runs on loopback under the same initiator. {@code
- * benchmarks/peers} and {@code benchmarks/guard} run these sources as they are.
- */
+/** Compares Ashlar with other stores: each runs on loopback under the same initiator. */
 @NullMarked
 package io.ashlar.benchmarks.peers;
 

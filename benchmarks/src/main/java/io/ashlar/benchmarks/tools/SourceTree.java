@@ -8,11 +8,23 @@ import java.util.List;
 
 /** Names the commit that a source tree has. */
 public final class SourceTree {
+    /** The tree from which the benchmark was started. */
+    public static final Path HOME = Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath();
+
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String DIRTY = "-dirty";
     private static final String NO_COMMIT = "the build in ";
 
     private SourceTree() {}
+
+    /** Returns a tree's absolute path, or throws if it is not built. */
+    public static Path built(Path tree) {
+        if (!Files.isDirectory(tree.resolve("cli/target/dist/lib"))) {
+            throw new BenchmarkException(
+                    tree + " is not a built source tree; run 'bin/ashlar --version' there");
+        }
+        return tree.toAbsolutePath().normalize();
+    }
 
     /** The tree's version. Changes to the page that the benchmark writes do not make it dirty. */
     public static String version(Workplace place, Path tree) {

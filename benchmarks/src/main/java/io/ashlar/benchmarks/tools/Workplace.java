@@ -25,19 +25,14 @@ public final class Workplace implements AutoCloseable {
     private static final Duration END_LIMIT = Duration.ofSeconds(20);
     private static final int WORDS_MAX = 1500;
 
-    private final Path home;
     private final Path directory;
     private final Thread hook = new Thread(this::clear);
     private final Deque<Runnable> endings = new ArrayDeque<>();
     private @Nullable Thread clearedBy;
 
-    /**
-     * @param home the source tree
-     */
-    public Workplace(Path home) {
-        this.home = home;
+    public Workplace() {
         try {
-            Path parent = Files.createDirectories(home.resolve("benchmarks/target"));
+            Path parent = Files.createDirectories(home().resolve("benchmarks/target"));
             this.directory = Files.createTempDirectory(parent, "work-");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -45,8 +40,9 @@ public final class Workplace implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
+    /** The source tree. */
     public Path home() {
-        return home;
+        return SourceTree.HOME;
     }
 
     public Path directory() {

@@ -3,6 +3,7 @@ package io.ashlar.benchmarks.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.benchmarks.tools.ThreadTimes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,12 +27,10 @@ final class FiguresTest {
         var second = new Figures(file, true); // a long run is made in pieces
         second.put(Contestant.ASHLAR, "a commit", Row.WRITE_4K_32, measured(8500, 1.7));
 
-        assertThat(second.toString().lines().filter(line -> line.contains("| Ashlar")))
-                .singleElement()
-                .asString()
-                .matches(
-                        "\\| random write 4 KiB, 32 \\| Ashlar +\\| +850 \\| +8.5 \\| +10.0"
-                                + " \\| +200 \\| +0.12 \\| +0.10 \\|.*\\| +2.0 \\|");
+        assertThat(second.toString().replaceAll(" +", " "))
+                .contains(
+                        "| random write 4 KiB, 32 | Ashlar | 850 | | 200 | 100 | 200 | 300 | 2.0 |",
+                        "| random write 4 KiB, 32 | ashlar / ceph | 8.50 | 10.00 | 0.12 | 0.10 |");
         assertThat(second.toString()).contains("Ceph, 3 copies: 16", "Ashlar: a commit");
     }
 
@@ -45,9 +44,9 @@ final class FiguresTest {
 
         assertThat(figures.toString().replaceAll(" +", " "))
                 .contains(
-                        "| Ashlar / floor | 0.50 | 0.60 | 4.00 | 5.0 |",
-                        "| Ashlar / baseline | 1.25 | | 0.80 | |",
-                        "| NVMe/TCP / iSCSI | 1.10 | 1.0 | 0.50 | |");
+                        "| ashlar / floor | 0.50 | 0.60 | 4.00 | 5.00 |",
+                        "| ashlar / baseline | 1.25 | | 0.80 | |",
+                        "| nvme / ashlar | 1.10 | 1.00 | 0.50 | |");
     }
 
     @Test
@@ -62,7 +61,34 @@ final class FiguresTest {
         assertThat(Files.readString(file))
                 .startsWith("Before\n\n<!-- bench peers -->\n\n| load, in flight")
                 .endsWith("- tgt, 1 copy: 1\n\n<!-- end -->\n\nAfter\n")
-                .doesNotContain("old");
+                .doesNotContain("old", "goal", "busiest");
+    }
+
+    @Test
+    void keepsThePublishedResultsOfStoresThatWereNotMeasured() throws IOException {
+        Path page =
+                Files.writeString(
+                        directory.resolve("figures.md"), "<!-- bench peers --><!-- end -->");
+        var all = new Figures(directory.resolve("figures.json"), false);
+        String version = "16 ".repeat(50) + "end";
+        all.put(Contestant.CEPH, version, Row.WRITE_4K_32, measured(1000, 1));
+        all.put(Contestant.CEPH, version, Row.IDLE, measured(0, 1));
+        all.put(Contestant.ASHLAR, "old", Row.READ_4K_1, measured(1000, 1));
+        all.publish(page);
+        var some = new Figures(directory.resolve("figures.json"), false);
+        some.put(Contestant.FLOOR, "", Row.WRITE_4K_32, measured(8000, 1));
+        some.put(Contestant.ASHLAR, "new", Row.WRITE_4K_32, measured(4000, 1));
+
+        some.publish(page);
+
+        assertThat(Files.readString(page).replaceAll("\\s+", " "))
+                .contains(
+                        "32 | Ashlar | 400 | 0.50 | 250 |",
+                        "32 | Ceph, 3 copies | 100 | | 1,000 | 100 | 200 | 300 | 2.0 |",
+                        "| idle | Ceph, 3 copies | 0.100 of a processor",
+                        "- Ashlar: new",
+                        "- Ceph, 3 copies: " + version)
+                .doesNotContain("random read", "old");
     }
 
     @Test
@@ -109,8 +135,8 @@ final class FiguresTest {
 
         assertThat(figures.toString().replaceAll(" +", " "))
                 .contains(
-                        "| Ashlar | 800 per second, 0.80 of the warm rate | 0.70 |",
-                        "| Ashlar, baseline | 200 per second, 0.40 of the warm rate | 0.70 |");
+                        "| Ashlar | 800 per second, 0.80 of the warm rate |",
+                        "| Ashlar, baseline | 200 per second, 0.40 of the warm rate |");
     }
 
     @Test
@@ -140,7 +166,7 @@ final class FiguresTest {
                 Contestant.ASHLAR,
                 "",
                 Row.WRITE_4K_32,
-                new Measurement(load, 10, 1, 0, 0, 0, 0, threads.busiest()));
+                new Measurement(load, 10, 1, 0, 0, 0, 0, 0, threads.busiest()));
         figures.putCounts(
                 Contestant.ASHLAR,
                 Row.WRITE_4K_32,
@@ -164,6 +190,6 @@ final class FiguresTest {
     private static Measurement measured(long operations, double cpuSeconds) {
         long bytes = operations * 4096;
         var load = new Initiator.Report(operations, bytes, 10, 100, 200, 300, 400, 0, 0.1);
-        return new Measurement(load, 10, cpuSeconds, 0, bytes * 2, 0, 1, ThreadTimes.Use.NONE);
+        return new Measurement(load, 10, cpuSeconds, 0, 0, bytes * 2, 0, 1, ThreadTimes.Use.NONE);
     }
 }

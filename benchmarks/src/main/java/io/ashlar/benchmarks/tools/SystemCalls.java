@@ -1,7 +1,5 @@
-package io.ashlar.benchmarks.peers;
+package io.ashlar.benchmarks.tools;
 
-import io.ashlar.benchmarks.tools.BenchmarkException;
-import io.ashlar.benchmarks.tools.Workplace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,14 +9,14 @@ import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 
 /** Counts processes' system calls with {@code perf stat}, which slows each call a little. */
-final class SystemCalls {
+public final class SystemCalls {
     private static final String EVENT = "raw_syscalls:sys_enter";
     private static final Duration PROBE_LIMIT = Duration.ofSeconds(30);
 
     private final Path output;
     private final boolean isAvailable;
 
-    SystemCalls(Workplace place) {
+    public SystemCalls(Workplace place) {
         this.output = place.directory().resolve("system-calls");
         this.isAvailable = probe(place);
     }
@@ -34,7 +32,7 @@ final class SystemCalls {
     }
 
     /** The words before a command that count the processes' calls while it runs. */
-    List<String> prefix(List<Long> processes) {
+    public List<String> prefix(List<Long> processes) {
         String ids = processes.stream().map(Object::toString).collect(Collectors.joining(","));
         return isAvailable
                 ? List.of("perf", "stat", "-x,", "-e", EVENT, "-o", output + "", "-p", ids, "--")
@@ -42,7 +40,7 @@ final class SystemCalls {
     }
 
     /** Takes the count of the last such command. */
-    OptionalDouble take() {
+    public OptionalDouble take() {
         try {
             List<String> lines = Files.readAllLines(output);
             Files.delete(output);

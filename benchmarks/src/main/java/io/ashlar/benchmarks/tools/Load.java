@@ -1,4 +1,4 @@
-package io.ashlar.benchmarks.peers;
+package io.ashlar.benchmarks.tools;
 
 /**
  * A workload.
@@ -7,12 +7,12 @@ package io.ashlar.benchmarks.peers;
  * @param bytes of a request
  * @param depth how many are in flight
  */
-record Load(String pattern, int bytes, int depth) {
-    boolean isReadOnce() {
+public record Load(String pattern, int bytes, int depth) {
+    public boolean isReadOnce() {
         return pattern.equals("readonce");
     }
 
-    boolean isWrite() {
+    public boolean isWrite() {
         return pattern.endsWith("write");
     }
 }

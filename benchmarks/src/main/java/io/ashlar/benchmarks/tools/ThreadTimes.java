@@ -1,6 +1,5 @@
-package io.ashlar.benchmarks.peers;
+package io.ashlar.benchmarks.tools;
 
-import io.ashlar.benchmarks.tools.BenchmarkException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -12,13 +11,13 @@ import java.util.List;
 import java.util.Map;
 
 /** The CPU time and context switches of all threads of some processes, by thread id. */
-record ThreadTimes(Map<Long, Use> threads) {
+public record ThreadTimes(Map<Long, Use> threads) {
     /**
      * @param name as the kernel has it, at most 15 bytes
      * @param switches how often the thread was scheduled
      */
-    record Use(String name, double cpuSeconds, long switches) {
-        static final Use NONE = new Use("", 0, 0);
+    public record Use(String name, double cpuSeconds, long switches) {
+        public static final Use NONE = new Use("", 0, 0);
 
         boolean isCompiler() {
             return name.matches("C[12] Compiler.*");
@@ -26,7 +25,7 @@ record ThreadTimes(Map<Long, Use> threads) {
     }
 
     /** Reads the totals since each thread started. */
-    static ThreadTimes of(List<Long> processes) {
+    public static ThreadTimes of(List<Long> processes) {
         Map<Long, Use> threads = new HashMap<>();
         for (long process : processes) {
             try (DirectoryStream<Path> tasks =
@@ -55,7 +54,7 @@ record ThreadTimes(Map<Long, Use> threads) {
     }
 
     /** The use since an earlier reading. Threads that have ended are not included. */
-    ThreadTimes since(ThreadTimes earlier) {
+    public ThreadTimes since(ThreadTimes earlier) {
         Map<Long, Use> used = new HashMap<>();
         threads.forEach((id, now) -> {
             Use then = earlier.threads.getOrDefault(id, Use.NONE);
@@ -70,19 +69,19 @@ record ThreadTimes(Map<Long, Use> threads) {
     }
 
     /** The thread with the most CPU time, except for JIT compilers, which serve no request. */
-    Use busiest() {
+    public Use busiest() {
         return threads.values().stream()
                 .filter(use -> !use.isCompiler())
                 .max(Comparator.comparingDouble(Use::cpuSeconds))
                 .orElse(Use.NONE);
     }
 
-    long switches() {
+    public long switches() {
         return threads.values().stream().mapToLong(Use::switches).sum();
     }
 
     /** The JIT compilers' share of all CPU time, from 0 to 1. */
-    double compilerShare() {
+    public double compilerShare() {
         double all = threads.values().stream().mapToDouble(Use::cpuSeconds).sum();
         double compilers =
                 threads.values().stream()
