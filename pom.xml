@@ -196,6 +196,31 @@
             <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
           </executions>
         </plugin>
+        <!-- For api and http, which each name the files that they need. -->
+        <plugin>
+          <groupId>org.openapitools</groupId>
+          <artifactId>openapi-generator-maven-plugin</artifactId>
+          <version>${openapi-generator.version}</version>
+          <executions>
+            <execution>
+              <goals><goal>generate</goal></goals>
+              <configuration>
+                <generatorName>java</generatorName>
+                <inputSpec>${project.basedir}/../api/src/main/resources/io/ashlar/api/openapi.yaml</inputSpec>
+                <configurationFile>${project.basedir}/../api/src/main/openapi/config.yaml</configurationFile>
+                <templateDirectory>${project.basedir}/../api/src/main/openapi</templateDirectory>
+                <ignoreFileOverride>${project.basedir}/../api/src/main/openapi/ignore</ignoreFileOverride>
+                <generateApiDocumentation>false</generateApiDocumentation>
+                <generateApiTests>false</generateApiTests>
+                <generateModelDocumentation>false</generateModelDocumentation>
+                <generateModelTests>false</generateModelTests>
+                <supportingFilesToGenerate>${openapi.files}</supportingFilesToGenerate>
+                <!-- An unchanged file keeps its time, so that nothing is recompiled. -->
+                <minimalUpdate>true</minimalUpdate>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>

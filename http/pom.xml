@@ -5,6 +5,8 @@
   <artifactId>ashlar-http</artifactId>
   <name>Ashlar: the HTTP API</name>
 
+  <properties><openapi.files>Routes.java</openapi.files></properties>
+
   <dependencies>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-control</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-console</artifactId><scope>runtime</scope></dependency>
@@ -16,4 +18,10 @@
     <dependency><groupId>com.github.davidmoten</groupId><artifactId>subethasmtp</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin><groupId>org.openapitools</groupId><artifactId>openapi-generator-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
 </project>

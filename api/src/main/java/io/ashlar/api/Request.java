@@ -33,6 +33,10 @@ public final class Request {
         }
     }
 
+    public Request(Call<?> call, Duration timeout) {
+        this(call.method(), call.target(), call.body(), timeout);
+    }
+
     /** An empty token adds nothing. */
     public Request token(String token) {
         return token.isEmpty() ? this : header("Authorization", "Bearer " + token);

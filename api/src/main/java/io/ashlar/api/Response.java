@@ -28,6 +28,13 @@ public record Response(URI uri, int status, HttpHeaders headers, byte[] body) {
         return ClientJson.MAPPER.readValue(body, type);
     }
 
+    /**
+     * @throws JacksonException if the body is not what the call returns
+     */
+    public <T> T resultOf(Call<T> call) {
+        return ClientJson.MAPPER.readValue(body, call.result());
+    }
+
     /** The API's error; empty if the body is not one, as when a proxy has answered. */
     public Optional<Schemas.Failure> failure() {
         try {

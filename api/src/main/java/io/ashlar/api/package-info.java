@@ -1,5 +1,5 @@
 /**
- * The administration API as its clients and the nodes share it: {@code openapi.yaml}, the records
+ * The administration API as its clients and the nodes share it: {@code openapi.yaml}, the records and calls
  * that are generated from it, and {@link io.ashlar.api.ApiClient}.
  */
 @NullMarked

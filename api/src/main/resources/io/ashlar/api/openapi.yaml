@@ -1,6 +1,14 @@
-# The contract of the administration API. The build generates the records in Schemas from it. ContractTest
-# in http compares it with the routes, the one in cli with the verbs of the ashlar command.
+# The contract of the administration API. The build generates from it the records (Schemas), the clients'
+# requests (Api) and the server's routes (Routes). ContractTest in cli compares it with the verbs of the ashlar command.
 #
+# x-ashlar-handler says how a node serves an operation. It is left out of the document that nodes serve.
+#   call: a method below Operations, which takes the path parameters, the body and the query parameters, in this
+#     order. Without it, the route is a hand-written method in Handlers, with the name of the operationId.
+#   caller: true passes the Caller as the last argument.
+#   secret: true keeps the response out of caches and of the control state.
+#   direct: true bypasses Changes: the request needs no leader, has no dry run, and its handler writes any audit entry.
+#   numbered, named: the field by which a list is paginated, if it is a number or text.
+# x-ashlar-common: true marks a query parameter that is not an argument of handlers or of Api. It is not served either.
 # x-ashlar-verbs names the verbs that use an operation; none use what is for programs alone.
 # x-ashlar-audit describes a change in the audit log; {name} is a path parameter or a field of the body.
 # x-ashlar-role is the least role that may use it on a secure cluster; the node enforces this field.
@@ -18,7 +26,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.6.0
+  version: 1.7.0
   x-ashlar-release: 0.5.0
   license:
     name: Apache License 2.0
@@ -61,6 +69,7 @@ paths:
   /v1/status:
     get:
       operationId: showStatus
+      x-ashlar-handler: {call: cluster.status}
       tags: [cluster]
       summary: Cluster status; also available without a Raft leader.
       description: >-
@@ -75,6 +84,7 @@ paths:
   /v1/health:
     get:
       operationId: showHealth
+      x-ashlar-handler: {call: health.report}
       tags: [cluster]
       summary: Health conditions and mutes; also available without a Raft leader.
       description: >-
@@ -89,6 +99,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: muteHealth
+      x-ashlar-handler: {call: health.mute}
       tags: [cluster]
       summary: Mute a condition for a time, whether or not it is present now.
       description: >-
@@ -106,6 +117,7 @@ paths:
         - {$ref: '#/components/parameters/DryRun'}
         - {name: subject, in: query, description: 'The subject that the mute names, if it names one', schema: {type: string}}
       operationId: unmuteHealth
+      x-ashlar-handler: {call: health.unmute}
       tags: [cluster]
       summary: End a mute.
       x-ashlar-audit: unmuted {code}
@@ -117,6 +129,7 @@ paths:
   /v1/channels:
     get:
       operationId: listChannels
+      x-ashlar-handler: {call: channels.list}
       tags: [cluster]
       summary: The notification channels, without their secrets.
       x-ashlar-role: viewer
@@ -129,6 +142,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setChannel
+      x-ashlar-handler: {call: channels.set}
       tags: [cluster]
       summary: Send changes in health to e-mail addresses or a webhook.
       description: >-
@@ -144,6 +158,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteChannel
+      x-ashlar-handler: {call: channels.delete}
       tags: [cluster]
       summary: Remove a notification channel.
       x-ashlar-audit: removed notification channel {channel}
@@ -157,6 +172,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: testChannel
+      x-ashlar-handler: {call: channels.test}
       tags: [cluster]
       summary: Send a test message from this node.
       x-ashlar-audit: tested notification channel {channel}
@@ -186,13 +202,14 @@ paths:
       summary: This node's part of a support bundle. For use by other nodes.
       x-ashlar-role: admin
       x-ashlar-verbs: []
-      parameters: [{name: logBytes, in: query, description: How much of the end of the log, schema: {type: integer, minimum: 1, maximum: 16777216}}]
+      parameters: [{name: logBytes, in: query, description: How much of the end of the log, schema: {type: integer, minimum: 1, maximum: 16777216, default: 16777216}}]
       responses:
         '200': {description: A ZIP archive, content: {application/zip: {schema: {type: string, format: binary}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/local:
     get:
       operationId: showLocal
+      x-ashlar-handler: {call: cluster.local}
       tags: [nodes]
       summary: This node's own status. For use by other nodes.
       x-ashlar-role: viewer
@@ -203,6 +220,7 @@ paths:
   /v1/capacity:
     get:
       operationId: showCapacity
+      x-ashlar-handler: {call: capacity.all}
       tags: [cluster]
       summary: Capacity per pool and failure domain, with a forecast.
       description: >-
@@ -219,6 +237,7 @@ paths:
   /v1/local/capacity:
     get:
       operationId: showLocalCapacity
+      x-ashlar-handler: {call: capacity.local}
       tags: [nodes]
       summary: Usage and growth of this node's devices. For use by other nodes.
       x-ashlar-role: viewer
@@ -242,13 +261,14 @@ paths:
       x-ashlar-role: viewer
       x-ashlar-projects: true
       x-ashlar-verbs: [audit]
-      parameters: [{name: limit, in: query, description: Maximum number of entries; 100 if absent, schema: {type: integer, minimum: 1, maximum: 6144}}]
+      parameters: [{name: limit, in: query, description: Maximum number of entries; 100 if absent, schema: {type: integer, minimum: 1, maximum: 6144, default: 100}}]
       responses:
         '200': {description: Entries, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Audit'}}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/events:
     get:
       operationId: listEvents
+      x-ashlar-handler: {call: health.events}
       tags: [cluster]
       summary: When health conditions began and ended, oldest first; also available without a Raft leader.
       description: The cluster keeps 1024 events, and records none before format version 2.
@@ -272,6 +292,7 @@ paths:
   /v1/nodes:
     get:
       operationId: listNodes
+      x-ashlar-handler: {call: cluster.nodes, numbered: id}
       tags: [nodes]
       summary: All nodes, ordered by id.
       x-ashlar-role: viewer
@@ -285,6 +306,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Node'}]
     get:
       operationId: showNode
+      x-ashlar-handler: {call: cluster.node}
       tags: [nodes]
       summary: One node.
       x-ashlar-role: viewer
@@ -301,6 +323,7 @@ paths:
           description: Give up its fragments, even if they cannot be rebuilt. Needs format version 4.
           schema: {type: boolean}
       operationId: removeNode
+      x-ashlar-handler: {call: nodes.remove}
       tags: [nodes]
       summary: Remove an empty, stopped node. A voter's vote moves to another node.
       description: >-
@@ -318,6 +341,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setNodeState
+      x-ashlar-handler: {call: nodes.setState}
       tags: [nodes]
       summary: Cordon, drain or reactivate a node.
       description: >-
@@ -334,6 +358,7 @@ paths:
   /v1/ok-to-stop:
     get:
       operationId: checkStop
+      x-ashlar-handler: {call: stopChecks.check}
       tags: [nodes]
       summary: Whether nodes can be stopped together now.
       description: >-
@@ -351,6 +376,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: replaceNode
+      x-ashlar-handler: {call: nodes.replace}
       tags: [nodes]
       summary: Drain a node, and move its replicas and its vote to a replacement.
       description: >-
@@ -368,6 +394,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setNode
+      x-ashlar-handler: {call: nodes.set}
       tags: [nodes]
       summary: Set a node's weight or failure domain.
       description: >-
@@ -388,6 +415,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setDeviceState
+      x-ashlar-handler: {call: devices.setState}
       tags: [nodes]
       summary: Start or end the drain of a device.
       description: >-
@@ -408,6 +436,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setDevice
+      x-ashlar-handler: {call: devices.set}
       tags: [nodes]
       summary: Set the class of a device.
       description: Replicas and fragments of pools that need another class leave it. Needs format version 3.
@@ -443,6 +472,7 @@ paths:
   /v1/pools:
     get:
       operationId: listPools
+      x-ashlar-handler: {call: pools.list, numbered: id}
       tags: [pools]
       summary: All pools.
       x-ashlar-role: viewer
@@ -455,6 +485,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createPool
+      x-ashlar-handler: {call: pools.create}
       tags: [pools]
       summary: Create a pool with its placement groups.
       description: >-
@@ -470,6 +501,7 @@ paths:
     parameters: [{name: pool, in: path, required: true, description: Name of a pool, schema: {type: string}}]
     get:
       operationId: showPool
+      x-ashlar-handler: {call: pools.show}
       tags: [pools]
       summary: One pool.
       x-ashlar-role: viewer
@@ -481,6 +513,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deletePool
+      x-ashlar-handler: {call: pools.delete}
       tags: [pools]
       summary: Delete a pool that has no volumes, including those in the trash.
       description: >-
@@ -496,6 +529,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setPool
+      x-ashlar-handler: {call: pools.set}
       tags: [pools]
       summary: Change a pool's compression, replicas, erasure code or number of placement groups.
       description: >-
@@ -514,6 +548,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: limitPool
+      x-ashlar-handler: {call: qos.limitPool}
       tags: [pools]
       summary: Set QoS limits that all volumes of a pool share.
       x-ashlar-audit: set the QoS limits of pool {pool}
@@ -526,6 +561,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: freePool
+      x-ashlar-handler: {call: qos.freePool}
       tags: [pools]
       summary: Remove a pool's QoS limits.
       x-ashlar-audit: removed the QoS limits of pool {pool}
@@ -539,6 +575,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setPoolLatency
+      x-ashlar-handler: {call: qos.setLatency}
       tags: [pools]
       summary: Set or remove a pool's latency target.
       description: >-
@@ -554,6 +591,7 @@ paths:
   /v1/placement-groups:
     get:
       operationId: listPlacementGroups
+      x-ashlar-handler: {call: cluster.groups, named: id}
       tags: [pools]
       summary: All placement groups with their members and health.
       x-ashlar-role: viewer
@@ -566,10 +604,11 @@ paths:
     parameters:
       - {name: group, in: path, required: true, description: 'POOL.INDEX, for example 1.0', schema: {type: string}}
       - {name: after, in: query, description: Page cursor; the value of next in the previous page, schema: {type: string}}
-      - {name: limit, in: query, description: Maximum number of chunks per page, schema: {type: integer, minimum: 1, maximum: 4096}}
+      - {name: limit, in: query, description: Maximum number of chunks per page, schema: {type: integer, minimum: 1, maximum: 4096, default: 4096}}
       - {name: blocks, in: query, description: 'Whether to count stored blocks, which takes about twice as long', schema: {type: boolean}}
     get:
       operationId: digestPlacementGroup
+      x-ashlar-handler: {call: digests.digests}
       tags: [pools]
       summary: Digests of this node's replica of a group's chunks, for comparing replicas.
       description: >-
@@ -583,6 +622,7 @@ paths:
   /v1/scrub:
     get:
       operationId: showScrubs
+      x-ashlar-handler: {call: scrubs.state}
       tags: [jobs]
       summary: Scrub progress and findings, from the nodes that respond.
       description: >-
@@ -597,6 +637,7 @@ paths:
   /v1/jobs:
     get:
       operationId: listJobs
+      x-ashlar-handler: {call: jobs.list, numbered: id}
       tags: [jobs]
       summary: All open jobs, and recently ended ones.
       description: >-
@@ -612,6 +653,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: startJob
+      x-ashlar-handler: {call: jobs.start}
       tags: [jobs]
       summary: Start a job.
       description: >-
@@ -632,6 +674,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Job'}]
     get:
       operationId: showJob
+      x-ashlar-handler: {call: jobs.show}
       tags: [jobs]
       summary: One job.
       description: >-
@@ -648,6 +691,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: pauseJob
+      x-ashlar-handler: {call: jobs.pause}
       tags: [jobs]
       summary: Pause a job, so that it starts no new work.
       description: >-
@@ -665,6 +709,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: resumeJob
+      x-ashlar-handler: {call: jobs.resume}
       tags: [jobs]
       summary: Resume a paused job.
       x-ashlar-audit: resumed job {job}
@@ -679,6 +724,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cancelJob
+      x-ashlar-handler: {call: jobs.cancel}
       tags: [jobs]
       summary: Cancel a job; completed work is not undone.
       description: >-
@@ -696,6 +742,7 @@ paths:
   /v1/settings:
     get:
       operationId: showSettings
+      x-ashlar-handler: {call: settings.show}
       tags: [cluster]
       summary: Cluster-wide settings.
       x-ashlar-role: viewer
@@ -707,6 +754,7 @@ paths:
     patch:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: changeSettings
+      x-ashlar-handler: {call: settings.change}
       tags: [cluster]
       summary: Change the given settings, with immediate effect.
       description: >-
@@ -724,6 +772,7 @@ paths:
   /v1/volumes:
     get:
       operationId: listVolumes
+      x-ashlar-handler: {call: volumes.list, numbered: id}
       tags: [volumes]
       summary: All volumes, except those in the trash.
       x-ashlar-role: viewer
@@ -736,6 +785,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createVolume
+      x-ashlar-handler: {call: volumes.createOrFind}
       tags: [volumes]
       summary: Create a volume.
       description: >-
@@ -753,6 +803,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     get:
       operationId: showVolume
+      x-ashlar-handler: {call: volumes.show}
       tags: [volumes]
       summary: One volume, with its placement on the nodes.
       description: >-
@@ -787,6 +838,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: now, in: query, description: Bypass the trash, schema: {type: boolean}}, {name: defer, in: query, description: 'Delete it permanently even if it has snapshots or clones; they stay usable, and its name is free', schema: {type: boolean}}, {name: ifUnmapped, in: query, description: Fail with in_use if the volume has a mapping, schema: {type: boolean}}]
       operationId: deleteVolume
+      x-ashlar-handler: {call: volumes.delete}
       tags: [volumes]
       summary: Move a volume to the trash, where no host sees it; with now, delete it immediately.
       description: >-
@@ -804,6 +856,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setVolume
+      x-ashlar-handler: {call: durability.set}
       tags: [volumes]
       summary: Raise a volume's durability, online.
       description: >-
@@ -822,6 +875,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: renameVolume
+      x-ashlar-handler: {call: volumes.rename}
       tags: [volumes]
       summary: Rename a volume; hosts are not affected.
       x-ashlar-audit: renamed volume {volume} to {name}
@@ -837,6 +891,7 @@ paths:
     patch:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: labelVolume
+      x-ashlar-handler: {call: volumes.label}
       tags: [volumes]
       summary: Set and remove a volume's labels.
       description: >-
@@ -852,6 +907,7 @@ paths:
   /v1/deleted-volumes:
     get:
       operationId: listDeletedVolumes
+      x-ashlar-handler: {call: trash.listDeleted, numbered: id}
       tags: [volumes]
       summary: Volumes that were deleted with defer, and that snapshots or clones still need.
       x-ashlar-role: viewer
@@ -864,6 +920,7 @@ paths:
   /v1/trash:
     get:
       operationId: listTrash
+      x-ashlar-handler: {call: trash.list, numbered: id}
       tags: [volumes]
       summary: Deleted volumes that can be restored.
       description: >-
@@ -882,6 +939,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: purgeVolume
+      x-ashlar-handler: {call: trash.purge}
       tags: [volumes]
       summary: Permanently delete a volume in the trash.
       x-ashlar-audit: purged volume {volume} from the trash
@@ -896,6 +954,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: restoreVolume
+      x-ashlar-handler: {call: trash.restore}
       tags: [volumes]
       summary: Restore a volume from the trash.
       description: >-
@@ -915,6 +974,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: clearReservations
+      x-ashlar-handler: {call: volumes.clearReservations}
       tags: [volumes]
       summary: Remove all registrations and the reservation, regardless of the holder.
       description: >-
@@ -931,6 +991,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: clearWriteProtection
+      x-ashlar-handler: {call: volumes.clearProtection}
       tags: [volumes]
       summary: Clear write protection that a host has set on a volume.
       description: >-
@@ -948,6 +1009,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: mapVolumeToEveryHost
+      x-ashlar-handler: {call: hosts.mapToEvery}
       tags: [hosts]
       summary: Map a volume to every host, known or not.
       description: >-
@@ -962,6 +1024,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: unmapVolumeFromEveryHost
+      x-ashlar-handler: {call: hosts.unmapFromEvery}
       tags: [hosts]
       summary: Remove a volume's any-host mapping, so that it can be mapped to individual hosts.
       x-ashlar-audit: unmapped volume {volume} from any host
@@ -976,6 +1039,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}]
       operationId: moveVolume
+      x-ashlar-handler: {call: owners.move}
       tags: [volumes]
       summary: Move a volume's ownership to another node, without I/O errors for hosts.
       description: >-
@@ -994,6 +1058,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     get:
       operationId: showUsedSpace
+      x-ashlar-handler: {call: contents.usedSpace}
       tags: [volumes]
       summary: >-
         Allocated space in one range of a volume. Counts one replica, and includes data shared with
@@ -1011,6 +1076,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     get:
       operationId: showFenceProof
+      x-ashlar-handler: {call: owners.proof}
       tags: [volumes]
       summary: A volume's fence certificates, as far as nodes still have them.
       description: >-
@@ -1028,6 +1094,7 @@ paths:
     parameters: [{name: id, in: path, required: true, description: Id of a volume, schema: {type: integer, format: int64}}]
     get:
       operationId: showLocalFenceProof
+      x-ashlar-handler: {call: owners.localProof}
       tags: [volumes]
       summary: This node's own fence certificates. For use by other nodes.
       x-ashlar-role: viewer
@@ -1040,6 +1107,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: limitVolume
+      x-ashlar-handler: {call: qos.limitVolume}
       tags: [volumes]
       summary: Set a volume's QoS limits.
       description: >-
@@ -1055,6 +1123,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: freeVolume
+      x-ashlar-handler: {call: qos.freeVolume}
       tags: [volumes]
       summary: Remove a volume's QoS limits.
       x-ashlar-audit: removed the QoS limits of volume {volume}
@@ -1069,6 +1138,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: prioritizeVolume
+      x-ashlar-handler: {call: qos.prioritize}
       tags: [volumes]
       summary: Set a volume's weight and reserved rate.
       description: >-
@@ -1086,6 +1156,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/Seconds'}]
       operationId: showStatistics
+      x-ashlar-handler: {call: statistics.volume}
       tags: [volumes]
       summary: Current I/O statistics of a volume.
       description: >-
@@ -1101,6 +1172,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/Seconds'}]
       operationId: listStatistics
+      x-ashlar-handler: {call: statistics.all}
       tags: [volumes]
       summary: Current I/O statistics of all volumes, and of the nodes as their owners.
       x-ashlar-role: viewer
@@ -1112,9 +1184,10 @@ paths:
   /v1/slowest:
     get:
       parameters:
-        - {name: seconds, in: query, description: 'How far to look back; default 60', schema: {type: integer, minimum: 1, maximum: 900}}
-        - {name: rows, in: query, description: 'How many commands; default 20', schema: {type: integer, minimum: 1, maximum: 500}}
+        - {name: seconds, in: query, description: 'How far to look back; default 60', schema: {type: integer, minimum: 1, maximum: 900, default: 60}}
+        - {name: rows, in: query, description: 'How many commands; default 20', schema: {type: integer, minimum: 1, maximum: 500, default: 20}}
       operationId: listSlowestCommands
+      x-ashlar-handler: {call: slowest.slowest}
       tags: [volumes]
       summary: The slowest recent commands of hosts, with their latency by stage.
       x-ashlar-role: viewer
@@ -1125,6 +1198,7 @@ paths:
   /v1/local/quorum:
     get:
       operationId: showLocalQuorum
+      x-ashlar-handler: {call: notifier.quorumReport}
       tags: [cluster]
       summary: When this node last had no leader, and which channels were told. For use by other nodes.
       x-ashlar-role: viewer
@@ -1135,6 +1209,7 @@ paths:
   /v1/local/slowest:
     get:
       operationId: showLocalSlowestCommands
+      x-ashlar-handler: {call: slowest.local}
       tags: [volumes]
       summary: This node's slowest recent steps of commands. For use by other nodes.
       x-ashlar-role: viewer
@@ -1146,6 +1221,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/HistoryStep'}, {$ref: '#/components/parameters/HistorySteps'}, {$ref: '#/components/parameters/HistorySkip'}]
       operationId: showHistory
+      x-ashlar-handler: {call: history.cluster}
       tags: [cluster]
       summary: Past I/O of all volumes.
       description: >-
@@ -1161,6 +1237,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/HistoryStep'}, {$ref: '#/components/parameters/HistorySteps'}, {$ref: '#/components/parameters/HistorySkip'}]
       operationId: showPoolHistory
+      x-ashlar-handler: {call: history.pool}
       tags: [pools]
       summary: Past I/O of the volumes that were in a pool.
       x-ashlar-role: viewer
@@ -1173,6 +1250,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/HistoryStep'}, {$ref: '#/components/parameters/HistorySteps'}, {$ref: '#/components/parameters/HistorySkip'}]
       operationId: showVolumeHistory
+      x-ashlar-handler: {call: history.volume}
       tags: [volumes]
       summary: Past I/O of a volume.
       x-ashlar-role: viewer
@@ -1185,6 +1263,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/HistoryStep'}, {$ref: '#/components/parameters/HistorySteps'}, {$ref: '#/components/parameters/HistorySkip'}]
       operationId: showCapacityHistory
+      x-ashlar-handler: {call: history.capacity}
       tags: [cluster]
       summary: Past raw capacity and usage.
       x-ashlar-role: viewer
@@ -1201,6 +1280,7 @@ paths:
         - {$ref: '#/components/parameters/HistoryStep'}
         - {$ref: '#/components/parameters/HistorySteps'}
       operationId: showLocalHistory
+      x-ashlar-handler: {call: history.local}
       tags: [cluster]
       summary: What this node has recorded of one series. For use by other nodes.
       x-ashlar-role: viewer
@@ -1212,6 +1292,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     get:
       operationId: showProtection
+      x-ashlar-handler: {call: protection.of}
       tags: [volumes]
       summary: A volume's newest snapshot, backups and mirror point.
       description: >-
@@ -1226,6 +1307,7 @@ paths:
     get:
       parameters: [{name: brief, in: query, description: 'Count all commands in bucket 0, and leave out stages and unused volumes', schema: {type: boolean}}]
       operationId: showLocalStatistics
+      x-ashlar-handler: {call: statistics.local}
       tags: [volumes]
       summary: This process's I/O counters as an owner. For use by other nodes.
       x-ashlar-role: viewer
@@ -1249,6 +1331,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createSnapshot
+      x-ashlar-handler: {call: snapshots.createOrFind}
       tags: [snapshots]
       summary: Take snapshots of one or more volumes, at a single point in time.
       description: >-
@@ -1267,6 +1350,7 @@ paths:
   /v1/schedules:
     get:
       operationId: listSchedules
+      x-ashlar-handler: {call: schedules.list, named: name}
       tags: [snapshots]
       summary: Snapshot schedules.
       x-ashlar-role: viewer
@@ -1281,6 +1365,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setSchedule
+      x-ashlar-handler: {call: schedules.set}
       tags: [snapshots]
       summary: Create or change a schedule.
       description: >-
@@ -1299,6 +1384,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteSchedule
+      x-ashlar-handler: {call: schedules.delete}
       tags: [snapshots]
       summary: Delete a schedule; its snapshots are kept.
       x-ashlar-audit: deleted snapshot schedule {schedule}
@@ -1311,6 +1397,7 @@ paths:
   /v1/backup-repositories:
     get:
       operationId: listBackupRepositories
+      x-ashlar-handler: {call: repositories.list, named: name}
       tags: [backups]
       summary: Backup repositories.
       x-ashlar-role: viewer
@@ -1324,6 +1411,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setBackupRepository
+      x-ashlar-handler: {call: repositories.set}
       tags: [backups]
       summary: Add a repository, or change its address or credentials.
       description: >-
@@ -1339,6 +1427,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: removeBackupRepository
+      x-ashlar-handler: {call: repositories.delete}
       tags: [backups]
       summary: Remove a repository that is not in use; its backups are kept.
       x-ashlar-audit: removed backup repository {repository}
@@ -1351,6 +1440,7 @@ paths:
     parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
     get:
       operationId: listVolumeBackups
+      x-ashlar-handler: {call: backups.backups}
       tags: [backups]
       summary: The retained backups in a repository, oldest first.
       description: It leaves out unreadable series, which the list of series names.
@@ -1369,6 +1459,7 @@ paths:
         - $ref: '#/components/parameters/DryRun'
         - {name: force, in: query, description: 'Even if a restore from it began within the last week', schema: {type: boolean}}
       operationId: deleteVolumeBackup
+      x-ashlar-handler: {call: backups.deleteBackup}
       tags: [backups]
       summary: Delete a backup, and free its space.
       description: >-
@@ -1383,6 +1474,7 @@ paths:
     parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
     get:
       operationId: listBackupSeries
+      x-ashlar-handler: {call: backups.series}
       tags: [backups]
       summary: The series in a repository, with their backups or why they are unreadable.
       x-ashlar-role: viewer
@@ -1400,6 +1492,7 @@ paths:
         - $ref: '#/components/parameters/DryRun'
         - {name: force, in: query, description: 'Even if a restore from it began within the last week', schema: {type: boolean}}
       operationId: deleteBackupSeries
+      x-ashlar-handler: {call: backups.deleteSeries}
       tags: [backups]
       summary: Delete all backups of a series.
       description: >-
@@ -1417,6 +1510,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/DryRun'
       operationId: pruneBackupRepository
+      x-ashlar-handler: {call: backups.prune}
       tags: [backups]
       summary: Free space in a repository now.
       description: >-
@@ -1432,6 +1526,7 @@ paths:
     parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
     get:
       operationId: checkBackupRepository
+      x-ashlar-handler: {call: repositories.checkAll}
       tags: [backups]
       summary: Let every node open a repository, and write and delete an object.
       x-ashlar-role: operator
@@ -1443,6 +1538,7 @@ paths:
     parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
     get:
       operationId: checkLocalBackupRepository
+      x-ashlar-handler: {call: repositories.check}
       tags: [backups]
       summary: The check of a repository by this node. For use by other nodes.
       x-ashlar-role: operator
@@ -1453,6 +1549,7 @@ paths:
   /v1/backup-policies:
     get:
       operationId: listBackupPolicies
+      x-ashlar-handler: {call: policies.list, named: name}
       tags: [backups]
       summary: Backup policies and their progress.
       x-ashlar-role: viewer
@@ -1465,6 +1562,7 @@ paths:
     parameters: [{name: policy, in: path, required: true, description: Name of the policy, schema: {type: string}}]
     get:
       operationId: showBackupPolicy
+      x-ashlar-handler: {call: policies.show}
       tags: [backups]
       summary: One policy and its progress.
       x-ashlar-role: viewer
@@ -1475,6 +1573,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setBackupPolicy
+      x-ashlar-handler: {call: policies.set}
       tags: [backups]
       summary: Create or change a policy.
       description: >-
@@ -1490,6 +1589,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteBackupPolicy
+      x-ashlar-handler: {call: policies.delete}
       tags: [backups]
       summary: Delete a policy; its backups are kept.
       x-ashlar-audit: deleted backup policy {policy}
@@ -1503,6 +1603,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: runBackup
+      x-ashlar-handler: {call: policies.run}
       tags: [backups]
       summary: Request a backup.
       description: >-
@@ -1519,6 +1620,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: verifyBackups
+      x-ashlar-handler: {call: policies.verify}
       tags: [backups]
       summary: Request a verification of all of a policy's backups.
       description: >-
@@ -1532,6 +1634,7 @@ paths:
   /v1/restores:
     get:
       operationId: listRestores
+      x-ashlar-handler: {call: restores.list, named: volume}
       tags: [backups]
       summary: The volumes that are being filled from a backup or an NBD export.
       x-ashlar-role: viewer
@@ -1543,6 +1646,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: restoreBackup
+      x-ashlar-handler: {call: restores.restore}
       tags: [backups]
       summary: Create volumes from a backup.
       description: >-
@@ -1559,6 +1663,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: importLive
+      x-ashlar-handler: {call: restores.importLive}
       tags: [backups]
       summary: Create a volume from a read-only NBD export, like a restore.
       x-ashlar-audit: began a live import of volume {name}
@@ -1572,6 +1677,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     get:
       operationId: showSnapshot
+      x-ashlar-handler: {call: snapshots.show}
       tags: [snapshots]
       summary: One snapshot.
       x-ashlar-role: viewer
@@ -1583,6 +1689,7 @@ paths:
     patch:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: changeSnapshot
+      x-ashlar-handler: {call: snapshots.change}
       tags: [snapshots]
       summary: Rename, protect or unprotect a snapshot.
       x-ashlar-audit: changed snapshot {volume}@{snapshot}
@@ -1596,6 +1703,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: defer, in: query, description: Delete it even if it has clones; they keep their data, schema: {type: boolean}}]
       operationId: deleteSnapshot
+      x-ashlar-handler: {call: snapshots.delete}
       tags: [snapshots]
       summary: Delete a snapshot.
       description: >-
@@ -1612,6 +1720,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     get:
       operationId: listExtents
+      x-ashlar-handler: {call: contents.extents}
       tags: [snapshots]
       summary: >-
         The extents in which a snapshot may differ from another, or its allocated extents. No data
@@ -1622,7 +1731,7 @@ paths:
       parameters:
         - {name: from, in: query, description: 'The base to compare with: a snapshot of the volume, or VOLUME@SNAPSHOT of a volume that shares data with it. All allocated extents if absent', schema: {type: string}}
         - {name: offset, in: query, description: 'Start offset in bytes: 0, then the value of next', schema: {type: integer, format: int64, minimum: 0}}
-        - {name: limit, in: query, description: Maximum number of extents per page, schema: {type: integer, minimum: 1, maximum: 10000}}
+        - {name: limit, in: query, description: Maximum number of extents per page, schema: {type: integer, minimum: 1, maximum: 10000, default: 10000}}
       responses:
         '200': {description: A page of extents; it may be empty without being the last, content: {application/json: {schema: {$ref: '#/components/schemas/Extents'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1630,6 +1739,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     get:
       operationId: showOwnSpace
+      x-ashlar-handler: {call: contents.ownSpace}
       tags: [snapshots]
       summary: >-
         Space that is unique to this snapshot, in one range of the volume: the most that deleting it
@@ -1647,6 +1757,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     get:
       operationId: readSnapshot
+      x-ashlar-handler: {direct: true}
       tags: [snapshots]
       summary: Read a range of a snapshot's data. The range is truncated at the end of the volume.
       description: >-
@@ -1673,6 +1784,7 @@ paths:
     patch:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: labelSnapshot
+      x-ashlar-handler: {call: snapshots.label}
       tags: [snapshots]
       summary: Set and remove labels of a snapshot.
       x-ashlar-audit: labelled snapshot {volume}@{snapshot}
@@ -1688,6 +1800,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: lockSnapshot
+      x-ashlar-handler: {call: snapshots.lock}
       tags: [snapshots]
       summary: Lock a snapshot, or extend its lock.
       description: >-
@@ -1706,6 +1819,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cloneVolumeDirectly
+      x-ashlar-handler: {call: clones.clone}
       tags: [snapshots]
       summary: Create a volume as a clone of a volume as it is now.
       description: >-
@@ -1724,6 +1838,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: rollBack
+      x-ashlar-handler: {call: snapshots.rollBack}
       tags: [snapshots]
       summary: Roll a volume back to a snapshot; its previous contents are kept in a new snapshot, or discarded.
       description: >-
@@ -1741,6 +1856,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: rewind
+      x-ashlar-handler: {call: snapshots.rewind}
       tags: [snapshots]
       summary: >-
         Roll a volume back to its newest snapshot at or before a time; its previous contents are
@@ -1762,6 +1878,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cloneVolume
+      x-ashlar-handler: {call: clones.clone}
       tags: [snapshots]
       summary: Create a volume as a clone of a snapshot.
       x-ashlar-audit: cloned {volume}@{snapshot} as {name}
@@ -1779,6 +1896,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: beginImport
+      x-ashlar-handler: {call: imports.begin}
       tags: [snapshots]
       summary: >-
         Begin importing a stream into a new or existing volume. No host can use the volume until the
@@ -1796,6 +1914,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cancelImport
+      x-ashlar-handler: {call: imports.cancel}
       tags: [snapshots]
       summary: >-
         Cancel an import. The volume reverts to its previous contents, or is deleted if it was
@@ -1811,6 +1930,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     put:
       operationId: writeImport
+      x-ashlar-handler: {direct: true}
       tags: [snapshots]
       summary: Write an extent of the stream, or zeros if there is no body. Safe to retry.
       x-ashlar-role: operator
@@ -1829,6 +1949,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     put:
       operationId: noteImport
+      x-ashlar-handler: {direct: true}
       tags: [snapshots]
       summary: >-
         Record the position up to which the stream is written, so that the import can be resumed.
@@ -1846,6 +1967,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: finishImport
+      x-ashlar-handler: {call: imports.finish}
       tags: [snapshots]
       summary: Finish an import whose stream was complete and valid. Its data becomes visible.
       description: >-
@@ -1862,6 +1984,7 @@ paths:
   /v1/hosts:
     get:
       operationId: listHosts
+      x-ashlar-handler: {call: hosts.list, named: name}
       tags: [hosts]
       summary: All hosts and their mappings.
       x-ashlar-role: viewer
@@ -1874,6 +1997,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createHost
+      x-ashlar-handler: {call: hosts.create}
       tags: [hosts]
       summary: Create a host.
       x-ashlar-audit: added host {name}
@@ -1888,6 +2012,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Host'}]
     get:
       operationId: showHost
+      x-ashlar-handler: {call: hosts.show}
       tags: [hosts]
       summary: One host and its mappings.
       x-ashlar-role: viewer
@@ -1899,6 +2024,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteHost
+      x-ashlar-handler: {call: hosts.delete}
       tags: [hosts]
       summary: Delete a host that has no mappings, and its secrets.
       x-ashlar-audit: deleted host {host}
@@ -1913,6 +2039,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: setChap
+      x-ashlar-handler: {call: hostSecrets.setChap}
       tags: [hosts]
       summary: Require a host to authenticate with CHAP at each login.
       description: >-
@@ -1930,6 +2057,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: removeChap
+      x-ashlar-handler: {call: hostSecrets.removeChap}
       tags: [hosts]
       summary: Turn off CHAP authentication for a host.
       x-ashlar-audit: removed the CHAP secret of host {host}
@@ -1944,6 +2072,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: setDhchap
+      x-ashlar-handler: {call: hostSecrets.setDhchap}
       tags: [hosts]
       summary: Require a host to authenticate each NVMe queue with DH-HMAC-CHAP.
       description: >-
@@ -1960,6 +2089,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: removeDhchap
+      x-ashlar-handler: {call: hostSecrets.removeDhchap}
       tags: [hosts]
       summary: Remove a host's DH-HMAC-CHAP keys.
       x-ashlar-audit: removed the DH-HMAC-CHAP key of host {host}
@@ -1974,6 +2104,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: setTls
+      x-ashlar-handler: {call: hostSecrets.setTls}
       tags: [hosts]
       summary: Require a host to connect over NVMe with TLS 1.3 and a pre-shared key.
       description: >-
@@ -1990,6 +2121,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: removeTls
+      x-ashlar-handler: {call: hostSecrets.removeTls}
       tags: [hosts]
       summary: Remove a host's TLS key.
       x-ashlar-audit: removed the TLS key of host {host}
@@ -2006,6 +2138,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: addNqn
+      x-ashlar-handler: {call: hosts.addNqn}
       tags: [hosts]
       summary: Add an NQN with which a host connects over NVMe.
       description: >-
@@ -2021,6 +2154,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: removeNqn
+      x-ashlar-handler: {call: hosts.removeNqn}
       tags: [hosts]
       summary: Remove an NQN; its connections are closed.
       x-ashlar-audit: removed NQN {nqn} from host {host}
@@ -2033,6 +2167,7 @@ paths:
   /v1/upgrade:
     get:
       operationId: showUpgrade
+      x-ashlar-handler: {call: upgrades.show}
       tags: [cluster]
       summary: The active format version, and each node's software and supported format versions.
       x-ashlar-role: viewer
@@ -2044,6 +2179,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: finalizeUpgrade
+      x-ashlar-handler: {call: upgrades.finalizeUpgrade}
       tags: [cluster]
       summary: Activate the newest format version. Nodes cannot be downgraded afterwards.
       description: >-
@@ -2057,6 +2193,7 @@ paths:
   /v1/keys:
     get:
       operationId: listKeys
+      x-ashlar-handler: {call: keys.list}
       tags: [keys]
       summary: Cluster keys, newest last, with the nodes that have them and what they encrypt.
       x-ashlar-role: viewer
@@ -2068,6 +2205,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: rotateKeys
+      x-ashlar-handler: {call: keys.rotate}
       tags: [keys]
       summary: >-
         Re-encrypt all volume keys and secrets with the newest cluster key, which all nodes must
@@ -2083,6 +2221,7 @@ paths:
   /v1/stream-keys:
     post:
       operationId: makeStreamKey
+      x-ashlar-handler: {call: keys.makeStreamKey, direct: true}
       tags: [keys]
       summary: >-
         Generate a key for an encrypted stream, returned in clear text and wrapped for the stream's
@@ -2096,6 +2235,7 @@ paths:
   /v1/stream-keys/open:
     post:
       operationId: openStreamKey
+      x-ashlar-handler: {call: keys.openStreamKey, caller: true, direct: true}
       tags: [keys]
       summary: >-
         Unwrap the key of an encrypted stream. The node must have the cluster key that wrapped it.
@@ -2111,6 +2251,7 @@ paths:
   /v1/paths:
     get:
       operationId: listPaths
+      x-ashlar-handler: {call: paths.all}
       tags: [hosts]
       summary: The iSCSI sessions and NVMe controllers that hosts have now, on all nodes.
       description: >-
@@ -2125,6 +2266,7 @@ paths:
   /v1/local/paths:
     get:
       operationId: listLocalPaths
+      x-ashlar-handler: {call: paths.local}
       tags: [hosts]
       summary: The paths that hosts have to this node. For use by other nodes.
       x-ashlar-role: viewer
@@ -2149,6 +2291,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setHost
+      x-ashlar-handler: {call: hosts.set}
       tags: [hosts]
       summary: Set the site of a host.
       description: Its optimized paths, and the owners of its volumes, are then in that site. Needs format version 3.
@@ -2165,6 +2308,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: fenceHost
+      x-ashlar-handler: {call: hosts.fence}
       tags: [hosts]
       summary: Take all access from a host, and keep its mappings.
       description: >-
@@ -2179,6 +2323,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: unfenceHost
+      x-ashlar-handler: {call: hosts.unfence}
       tags: [hosts]
       summary: Give a fenced host access to its volumes again.
       x-ashlar-audit: unfenced host {host}
@@ -2193,6 +2338,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: mapVolume
+      x-ashlar-handler: {call: hosts.map}
       tags: [hosts]
       summary: Map a volume to a host.
       description: >-
@@ -2209,6 +2355,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: unmapVolume
+      x-ashlar-handler: {call: hosts.unmap}
       tags: [hosts]
       summary: Unmap a volume from a host.
       description: >-
@@ -2225,6 +2372,7 @@ paths:
   /v1/host-groups:
     get:
       operationId: listHostGroups
+      x-ashlar-handler: {call: hostGroups.list, named: name}
       tags: [hosts]
       summary: All host groups.
       x-ashlar-role: viewer
@@ -2237,6 +2385,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createHostGroup
+      x-ashlar-handler: {call: hostGroups.create}
       tags: [hosts]
       summary: Create a host group.
       description: >-
@@ -2253,6 +2402,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/HostGroup'}]
     get:
       operationId: showHostGroup
+      x-ashlar-handler: {call: hostGroups.show}
       tags: [hosts]
       summary: One host group.
       x-ashlar-role: viewer
@@ -2264,6 +2414,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteHostGroup
+      x-ashlar-handler: {call: hostGroups.delete}
       tags: [hosts]
       summary: Delete a group that has no mappings; its hosts are kept.
       x-ashlar-audit: deleted host group {group}
@@ -2278,6 +2429,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: joinHostGroup
+      x-ashlar-handler: {call: hostGroups.add}
       tags: [hosts]
       summary: Add a host to a group.
       description: >-
@@ -2293,6 +2445,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: leaveHostGroup
+      x-ashlar-handler: {call: hostGroups.remove}
       tags: [hosts]
       summary: Remove a host from a group.
       x-ashlar-audit: removed host {host} from group {group}
@@ -2307,6 +2460,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: mapVolumeToGroup
+      x-ashlar-handler: {call: hostGroups.map}
       tags: [hosts]
       summary: Map a volume to all hosts of a group.
       x-ashlar-audit: mapped volume {volume} to host group {group}
@@ -2320,6 +2474,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: unmapVolumeFromGroup
+      x-ashlar-handler: {call: hostGroups.unmap}
       tags: [hosts]
       summary: Unmap a volume from a group.
       x-ashlar-audit: unmapped volume {volume} from host group {group}
@@ -2344,6 +2499,7 @@ paths:
   /v1/sso:
     get:
       operationId: showSsoOffer
+      x-ashlar-handler: {call: sso.offer}
       tags: [access]
       summary: Whether people can sign in through a provider.
       x-ashlar-role: anyone
@@ -2355,6 +2511,7 @@ paths:
   /v1/sso/settings:
     get:
       operationId: showSso
+      x-ashlar-handler: {call: sso.show}
       tags: [access]
       summary: The settings of single sign-on.
       x-ashlar-role: admin
@@ -2365,6 +2522,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setSso
+      x-ashlar-handler: {call: sso.set}
       tags: [access]
       summary: Set the OpenID Connect provider, and the roles of its groups.
       description: >-
@@ -2379,6 +2537,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteSso
+      x-ashlar-handler: {call: sso.turnOff}
       tags: [access]
       summary: Turn single sign-on off; sessions last until they expire or are revoked.
       x-ashlar-audit: turned single sign-on off
@@ -2390,6 +2549,7 @@ paths:
   /v1/sso/redirects:
     post:
       operationId: beginSsoInBrowser
+      x-ashlar-handler: {call: sso.beginInBrowser, secret: true, direct: true}
       tags: [access]
       summary: Begin a sign-in with the code flow and PKCE.
       x-ashlar-role: anyone
@@ -2402,6 +2562,7 @@ paths:
   /v1/sso/devices:
     post:
       operationId: beginSsoOnDevice
+      x-ashlar-handler: {call: sso.beginOnDevice, secret: true, direct: true}
       tags: [access]
       summary: Begin a sign-in with the device flow.
       x-ashlar-role: anyone
@@ -2413,6 +2574,7 @@ paths:
   /v1/sso/tokens:
     post:
       operationId: completeSso
+      x-ashlar-handler: {call: sso.complete, caller: true, secret: true, direct: true}
       tags: [access]
       summary: Complete a sign-in, and get an API token.
       description: >-
@@ -2429,6 +2591,7 @@ paths:
   /v1/locks:
     get:
       operationId: showLocks
+      x-ashlar-handler: {call: locks.show}
       tags: [access]
       summary: The cluster lock, and the changes that it delays.
       x-ashlar-role: viewer
@@ -2439,6 +2602,7 @@ paths:
     patch:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setLocks
+      x-ashlar-handler: {call: locks.set, caller: true}
       tags: [access]
       summary: Change the cluster lock, or the longest lock of a snapshot.
       description: >-
@@ -2457,6 +2621,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cancelDelayedChange
+      x-ashlar-handler: {call: locks.cancel}
       tags: [access]
       summary: Cancel a delayed change.
       x-ashlar-audit: cancelled delayed change {change}
@@ -2469,6 +2634,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: releaseLocks
+      x-ashlar-handler: {call: locks.release, caller: true}
       tags: [access]
       summary: Give this server's vote to end locks early.
       description: >-
@@ -2484,6 +2650,7 @@ paths:
   /v1/recovery:
     get:
       operationId: showRecovery
+      x-ashlar-handler: {call: recovery.show}
       tags: [recovery]
       summary: The last recovery, and the volumes that it holds.
       x-ashlar-role: viewer
@@ -2494,6 +2661,7 @@ paths:
   /v1/recovery/backup:
     get:
       operationId: exportBackup
+      x-ashlar-handler: {call: recovery.backup, secret: true}
       tags: [recovery]
       summary: A state export; also available without a Raft leader.
       description: >-
@@ -2507,6 +2675,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: releaseVolumes
+      x-ashlar-handler: {call: recovery.release}
       tags: [recovery]
       summary: Let hosts use volumes that a recovery holds.
       x-ashlar-audit: released volumes from the recovery
@@ -2520,6 +2689,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: finishRecovery
+      x-ashlar-handler: {call: recovery.finish}
       tags: [recovery]
       summary: End a recovery; chunks that belong to no volume or snapshot are deleted.
       x-ashlar-audit: finished the recovery
@@ -2532,6 +2702,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       operationId: listProjects
+      x-ashlar-handler: {call: projects.list, named: name}
       tags: [projects]
       summary: All projects; for the token of a project, only that one.
       x-ashlar-role: viewer
@@ -2543,6 +2714,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createProject
+      x-ashlar-handler: {call: projects.create}
       tags: [projects]
       summary: Create a project.
       description: >-
@@ -2558,6 +2730,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Project'}]
     get:
       operationId: showProject
+      x-ashlar-handler: {call: projects.show}
       tags: [projects]
       summary: One project, with its usage and quotas.
       x-ashlar-role: viewer
@@ -2569,6 +2742,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteProject
+      x-ashlar-handler: {call: projects.delete}
       tags: [projects]
       summary: Delete a project that has nothing in it.
       x-ashlar-audit: deleted project {project}
@@ -2582,6 +2756,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setQuotas
+      x-ashlar-handler: {call: projects.setQuotas}
       tags: [projects]
       summary: Replace the quotas of a project.
       x-ashlar-audit: set the quotas of project {project}
@@ -2596,6 +2771,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: addHostToProject
+      x-ashlar-handler: {call: projects.addHost}
       tags: [projects]
       summary: Put an existing host into a project; its mappings are kept.
       x-ashlar-audit: added host {host} to project {project}
@@ -2607,6 +2783,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: removeHostFromProject
+      x-ashlar-handler: {call: projects.removeHost}
       tags: [projects]
       summary: Take a host out of a project; its mappings are kept.
       x-ashlar-audit: removed host {host} from project {project}
@@ -2618,6 +2795,7 @@ paths:
   /v1/tokens:
     get:
       operationId: listTokens
+      x-ashlar-handler: {call: tokens.list, named: name}
       tags: [access]
       summary: API tokens, without their secrets.
       x-ashlar-role: admin
@@ -2629,6 +2807,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createToken
+      x-ashlar-handler: {call: tokens.create, caller: true, secret: true}
       tags: [access]
       summary: Create an API token.
       description: >-
@@ -2649,6 +2828,7 @@ paths:
         - {$ref: '#/components/parameters/DryRun'}
         - {name: keepCreated, in: query, description: Keep the API tokens that it created, schema: {type: boolean}}
       operationId: revokeToken
+      x-ashlar-handler: {call: tokens.revoke, caller: true}
       tags: [access]
       summary: Revoke an API token, and the tokens that it created.
       description: >-
@@ -2663,6 +2843,7 @@ paths:
   /v1/join-tokens:
     get:
       operationId: listJoinTokens
+      x-ashlar-handler: {call: joinTokens.list}
       tags: [access]
       summary: The join tokens of all nodes that can still be used, without their secrets.
       x-ashlar-role: admin
@@ -2672,6 +2853,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
     post:
       operationId: createJoinToken
+      x-ashlar-handler: {direct: true}
       tags: [access]
       summary: Create a token with which one node can join.
       description: >-
@@ -2688,6 +2870,7 @@ paths:
     parameters: [{name: id, in: path, required: true, description: Id of the join token, schema: {type: string}}]
     post:
       operationId: revokeJoinToken
+      x-ashlar-handler: {direct: true}
       tags: [access]
       summary: Revoke a join token.
       description: >-
@@ -2701,6 +2884,7 @@ paths:
   /v1/local/join-tokens:
     get:
       operationId: listLocalJoinTokens
+      x-ashlar-handler: {call: joinTokens.listLocal}
       tags: [access]
       summary: The join tokens of this node; nodes ask each other for them.
       x-ashlar-role: admin
@@ -2711,6 +2895,7 @@ paths:
   /v1/join:
     get:
       operationId: showJoinOutline
+      x-ashlar-handler: {call: joins.outline, caller: true}
       tags: [access]
       summary: What a node needs to choose its id. Does not use up the join token.
       x-ashlar-role: join
@@ -2720,6 +2905,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
     post:
       operationId: join
+      x-ashlar-handler: {direct: true}
       tags: [access]
       summary: Exchange a join token for a node's credentials.
       description: >-
@@ -2734,6 +2920,7 @@ paths:
   /v1/witness-certificates:
     post:
       operationId: renewWitnessCertificate
+      x-ashlar-handler: {call: witnessCertificates.renew, direct: true}
       tags: [access]
       summary: Renew the certificate of a witness; witnesses ask servers for this.
       description: >-
@@ -2750,6 +2937,7 @@ paths:
   /v1/mirror-peers:
     get:
       operationId: listMirrorPeers
+      x-ashlar-handler: {call: pairing.list, named: name}
       tags: [mirrors]
       summary: The clusters with which volumes may be mirrored.
       x-ashlar-role: viewer
@@ -2765,6 +2953,7 @@ paths:
       - {name: peer, in: path, required: true, description: Name of the peer, schema: {type: string}}
     put:
       operationId: addMirrorPeer
+      x-ashlar-handler: {call: pairing.add}
       tags: [mirrors]
       summary: Pair with the cluster that has made an invitation.
       x-ashlar-audit: paired with mirror peer {peer}
@@ -2778,6 +2967,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
     patch:
       operationId: changeMirrorPeer
+      x-ashlar-handler: {call: pairing.change}
       tags: [mirrors]
       summary: Change a peer's addresses.
       x-ashlar-audit: changed mirror peer {peer}
@@ -2792,6 +2982,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
     delete:
       operationId: removeMirrorPeer
+      x-ashlar-handler: {call: pairing.remove}
       tags: [mirrors]
       summary: Revoke a peer's token.
       x-ashlar-audit: removed mirror peer {peer}
@@ -2809,6 +3000,7 @@ paths:
       - {name: peer, in: path, required: true, description: Name of the peer, schema: {type: string}}
     post:
       operationId: inviteMirrorPeer
+      x-ashlar-handler: {call: pairing.invite, secret: true}
       tags: [mirrors]
       summary: Invite a cluster, or replace a peer's token. Valid once, for a day.
       x-ashlar-audit: invited mirror peer {peer}
@@ -2823,6 +3015,7 @@ paths:
   /v1/mirrors:
     get:
       operationId: listMirrors
+      x-ashlar-handler: {call: mirrors.list, named: name}
       tags: [mirrors]
       summary: Mirrors and their lag.
       x-ashlar-role: viewer
@@ -2838,6 +3031,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     get:
       operationId: showMirror
+      x-ashlar-handler: {call: mirrors.show}
       tags: [mirrors]
       summary: One mirror.
       x-ashlar-role: viewer
@@ -2847,6 +3041,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
     put:
       operationId: setMirror
+      x-ashlar-handler: {call: mirrors.set}
       tags: [mirrors]
       summary: Create a mirror of which this cluster is the source, or change a mirror.
       x-ashlar-audit: set mirror {mirror}
@@ -2861,6 +3056,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
     delete:
       operationId: deleteMirror
+      x-ashlar-handler: {call: mirrors.delete}
       tags: [mirrors]
       summary: Delete this cluster's side of a mirror; its volumes are kept.
       x-ashlar-audit: deleted mirror {mirror}
@@ -2878,6 +3074,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: syncMirror
+      x-ashlar-handler: {call: mirrors.sync}
       tags: [mirrors]
       summary: Take a point now. It has arrived when it has left `pendingPoints`.
       x-ashlar-audit: requested a sync of mirror {mirror}
@@ -2894,6 +3091,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: failOverMirror
+      x-ashlar-handler: {call: mirrors.failOver}
       tags: [mirrors]
       summary: On the source, start a planned failover. It is complete when the role is `destination`.
       x-ashlar-audit: began a failover of mirror {mirror}
@@ -2910,6 +3108,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: promoteMirror
+      x-ashlar-handler: {call: mirrors.promote}
       tags: [mirrors]
       summary: Become the source at the newest complete point, without the peer.
       x-ashlar-audit: promoted mirror {mirror}
@@ -2927,6 +3126,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: acceptMirror
+      x-ashlar-handler: {call: mirrors.accept}
       tags: [mirrors]
       summary: Clear the mismatch of a source that was promoted in spite of it.
       x-ashlar-audit: accepted the data of mirror {mirror}
@@ -2943,6 +3143,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: resyncMirror
+      x-ashlar-handler: {call: mirrors.resync}
       tags: [mirrors]
       summary: After a split brain or a mismatch, keep the contents as snapshots and follow the peer.
       x-ashlar-audit: began a resync of mirror {mirror}
@@ -2959,6 +3160,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: rehearseMirror
+      x-ashlar-handler: {call: mirrors.rehearse}
       tags: [mirrors]
       summary: Clone all volumes from the newest point.
       x-ashlar-audit: rehearsed mirror {mirror}
@@ -2976,6 +3178,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: verifyMirror
+      x-ashlar-handler: {call: mirrors.verify}
       tags: [mirrors]
       summary: On the destination, start to compare all data with the source.
       x-ashlar-audit: began a verification of mirror {mirror}
@@ -2990,6 +3193,7 @@ paths:
   /v1/peer/pairing:
     post:
       operationId: pairPeer
+      x-ashlar-handler: {direct: true}
       tags: [peer]
       summary: Use an invitation.
       x-ashlar-audit: accepted a mirror invitation
@@ -3013,6 +3217,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
     post:
       operationId: offerMirror
+      x-ashlar-handler: {direct: true}
       tags: [peer]
       summary: Create the destination of a mirror, unless it exists.
       x-ashlar-audit: created the destination of mirror {mirror}
@@ -3072,6 +3277,7 @@ paths:
       - {name: key, in: path, required: true, description: Key of the volume, schema: {type: string}}
     get:
       operationId: readPoint
+      x-ashlar-handler: {direct: true}
       tags: [peer]
       summary: Up to 1 MiB of a point, as one Zstandard frame with a checksum.
       x-ashlar-role: peer
@@ -3112,6 +3318,7 @@ components:
       schema: {type: string, maxLength: 64, pattern: '^[!-~]*$'}
     DryRun:
       name: dryRun
+      x-ashlar-common: true
       in: query
       description: >-
         If true, the request is validated and answered as usual, but nothing is changed. If the
@@ -3119,17 +3326,18 @@ components:
       schema: {type: boolean}
     Limit:
       name: limit
+      x-ashlar-common: true
       in: query
       description: >-
         Maximum number of items. If there are more, the response's Link header points to the next
         page, with rel="next" (RFC 8288). All items if absent.
       schema: {type: integer, minimum: 1, maximum: 10000}
-    After: {name: after, in: query, description: 'Page cursor, from the Link header of the previous response', schema: {type: string}}
+    After: {name: after, x-ashlar-common: true, in: query, description: 'Page cursor, from the Link header of the previous response', schema: {type: string}}
     Node: {name: node, in: path, required: true, description: Id of a node, schema: {type: integer, minimum: 1, maximum: 65535}}
-    HistoryStep: {name: step, in: query, description: 'Seconds per point: 60, or whole hours up to a day; 60 if absent', schema: {type: integer, minimum: 60, maximum: 86400}}
-    HistorySteps: {name: steps, in: query, description: Number of steps; 60 if absent, schema: {type: integer, minimum: 1, maximum: 1500}}
-    HistorySkip: {name: skip, in: query, description: Number of newest steps to leave out; 0 if absent, schema: {type: integer, minimum: 0, maximum: 10000}}
-    Seconds: {name: seconds, in: query, description: Measurement interval in seconds; 1 if absent, schema: {type: integer, minimum: 1, maximum: 30}}
+    HistoryStep: {name: step, in: query, description: 'Seconds per point: 60, or whole hours up to a day; 60 if absent', schema: {type: integer, minimum: 60, maximum: 86400, default: 60}}
+    HistorySteps: {name: steps, in: query, description: Number of steps; 60 if absent, schema: {type: integer, minimum: 1, maximum: 1500, default: 60}}
+    HistorySkip: {name: skip, in: query, description: Number of newest steps to leave out; 0 if absent, schema: {type: integer, minimum: 0, maximum: 10000, default: 0}}
+    Seconds: {name: seconds, in: query, description: Measurement interval in seconds; 1 if absent, schema: {type: integer, minimum: 1, maximum: 30, default: 1}}
     Job: {name: job, in: path, required: true, description: Id of a job, schema: {type: integer, format: int64}}
     Volume: {name: volume, in: path, required: true, description: 'Name of a volume or, except for imports, id:IDENTITY', schema: {type: string}}
     Snapshot: {name: snapshot, in: path, required: true, description: 'Name of a snapshot of the volume, or id:ID; for extents and data, also the bare id', schema: {type: string}}

@@ -1,10 +1,10 @@
 package io.ashlar.cli;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.access.LockCommand;
 import io.ashlar.cli.access.SsoCommand;
 import io.ashlar.cli.backup.BackupCommand;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.SnapshotName;
 import io.ashlar.cli.commands.ApiCommand;
@@ -54,7 +54,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
 
 /** The {@code ashlar} command. */
 @Command(
@@ -190,9 +189,7 @@ public final class Main implements Runnable {
 
     @Command(name = "status", description = "Show the cluster's status.")
     void status(@Mixin Connection connection) {
-        JsonNode json = connection.client().get("/v1/status");
-        connection.print(
-                json, () -> StatusText.status(ClusterClient.convert(json, Schemas.Status.class)));
+        connection.print(Api.showStatus(), StatusText::status);
     }
 
     @Command(
@@ -208,10 +205,7 @@ public final class Main implements Runnable {
                             paramLabel = "NODE",
                             description = "Also show the effect of losing this node.")
                     @Nullable Integer lose) {
-        JsonNode json =
-                connection.client().get("/v1/capacity" + (lose == null ? "" : "?lose=" + lose));
-        connection.print(
-                json, () -> CapacityText.all(ClusterClient.convert(json, Schemas.Capacity.class)));
+        connection.print(Api.showCapacity(lose), CapacityText::all);
     }
 
     @Command(
@@ -231,12 +225,7 @@ public final class Main implements Runnable {
                                             + " ${DEFAULT-VALUE}.",
                             defaultValue = "100")
                     int limit) {
-        JsonNode json = connection.client().get("/v1/audit?limit=" + limit);
-        connection.print(
-                json,
-                () ->
-                        AuditText.entries(
-                                List.of(ClusterClient.convert(json, Schemas.Audit[].class))));
+        connection.print(Api.listAudit(limit), AuditText::entries);
     }
 
     @Command(
@@ -244,14 +233,7 @@ public final class Main implements Runnable {
             description =
                     "Show when health conditions, such as a lost node or disk, began and ended.")
     void events(@Mixin Connection connection) {
-        JsonNode json = connection.client().get("/v1/events");
-        connection.print(
-                json,
-                () ->
-                        AuditText.events(
-                                List.of(
-                                        ClusterClient.convert(
-                                                json, Schemas.ClusterEvent[].class))));
+        connection.print(Api.listEvents(), AuditText::events);
     }
 
     @Command(

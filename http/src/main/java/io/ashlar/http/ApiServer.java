@@ -366,8 +366,7 @@ public final class ApiServer implements AutoCloseable {
 
     /** Changes and forbidden requests are logged; reads and import progress at debug level. */
     private void audit(Caller caller, String method, String path, int status, long nanos) {
-        boolean isFrequent =
-                isRead(method) || (method.equals("PUT") && api.carriesData(method, path));
+        boolean isFrequent = isRead(method) || (method.equals("PUT") && api.isDirect(method, path));
         boolean isSeen = !isFrequent || status == 403;
         var level = isSeen ? org.slf4j.event.Level.INFO : org.slf4j.event.Level.DEBUG;
         AUDIT.atLevel(level)

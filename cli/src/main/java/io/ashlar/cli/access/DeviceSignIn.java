@@ -1,5 +1,6 @@
 package io.ashlar.cli.access;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
@@ -26,9 +27,7 @@ public final class DeviceSignIn {
      * @param client without a token
      */
     public static String run(ClusterClient client, @Nullable String project, PrintWriter out) {
-        var begun =
-                ClusterClient.convert(
-                        client.change("POST", "/v1/sso/devices", null), Schemas.SsoDevice.class);
+        var begun = client.call(Api.beginSsoOnDevice());
         out.printf(
                         "open %s and confirm the code %s%n",
                         PrintableText.escape(begun.url()), PrintableText.escape(begun.userCode()))
@@ -40,7 +39,7 @@ public final class DeviceSignIn {
         for (long waited = 0; waited < begun.expiresSeconds(); waited += interval) {
             sleep(interval);
             try {
-                return client.post("/v1/sso/tokens", request, Schemas.NewToken.class).secret();
+                return client.call(Api.completeSso(request)).secret();
             } catch (CliException e) {
                 if (e.hasApiCode("slow_down")) {
                     interval += SLOW_DOWN_SECONDS;

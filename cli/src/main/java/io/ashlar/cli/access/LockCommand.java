@@ -1,5 +1,6 @@
 package io.ashlar.cli.access;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
@@ -11,7 +12,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar lock}. */
 @Command(
@@ -21,11 +21,10 @@ import tools.jackson.databind.JsonNode;
             "It delays changes that weaken schedules, backup policies, repositories or itself. See also 'ashlar snapshot lock'."
         })
 public final class LockCommand {
-    private static final String PATH = "/v1/locks";
 
     @Command(name = "show", description = "Show the cluster lock, and the changes that it delays.")
     void show(@Mixin Connection connection) {
-        print(connection, connection.client().get(PATH));
+        connection.print(Api.showLocks(), LockCommand::text);
     }
 
     @Command(
@@ -56,17 +55,12 @@ public final class LockCommand {
         if (delay == null && trash == null && max == null) {
             throw connection.usage("give --delay, --trash-min or --max");
         }
-        print(
-                connection,
-                connection
-                        .client()
-                        .change(
-                                "PATCH",
-                                PATH,
-                                new Schemas.SetLocks(
-                                        connection.optionalSeconds(max),
-                                        connection.optionalSeconds(delay),
-                                        connection.optionalSeconds(trash))));
+        var request =
+                new Schemas.SetLocks(
+                        connection.optionalSeconds(max),
+                        connection.optionalSeconds(delay),
+                        connection.optionalSeconds(trash));
+        connection.print(Api.setLocks(request), LockCommand::text);
     }
 
     @Command(name = "cancel", description = "Cancel a delayed change.")
@@ -85,11 +79,11 @@ public final class LockCommand {
         List<Long> ids =
                 id != null
                         ? List.of(id)
-                        : client.get(PATH, Schemas.Locks.class).changes().stream()
+                        : client.call(Api.showLocks()).changes().stream()
                                 .map(Schemas.DelayedChange::id)
                                 .toList();
-        ids.forEach(each -> client.change("DELETE", PATH + "/changes/" + each, null));
-        print(connection, client.get(PATH));
+        ids.forEach(each -> client.send(Api.cancelDelayedChange(each.toString())));
+        show(connection);
     }
 
     @Command(
@@ -110,26 +104,13 @@ public final class LockCommand {
         if ((volume == null) != all) {
             throw connection.usage("give either a volume or --all");
         }
-        JsonNode json =
-                connection
-                        .client()
-                        .change("POST", PATH + "/release", new Schemas.ReleaseLocks(volume, all));
+        var reply = connection.send(Api.releaseLocks(new Schemas.ReleaseLocks(volume, all)));
         String locks = all ? "all locks" : "the locks of volume " + volume;
-        int missing = ClusterClient.convert(json, Schemas.Released.class).missingVotes();
-        connection.print(
-                json,
-                () ->
-                        missing == 0
-                                ? locks + " have ended\n"
-                                : "this server has voted to end "
-                                        + locks
-                                        + "; run the same on "
-                                        + missing
-                                        + " more within an hour\n");
-    }
-
-    private static void print(Connection connection, JsonNode json) {
-        connection.print(json, () -> text(ClusterClient.convert(json, Schemas.Locks.class)));
+        int missing = reply.value().missingVotes();
+        String voted =
+                "this server has voted to end %s; run the same on %s more within an hour\n"
+                        .formatted(locks, missing);
+        connection.print(reply, _ -> missing == 0 ? locks + " have ended\n" : voted);
     }
 
     private static String text(Schemas.Locks locks) {

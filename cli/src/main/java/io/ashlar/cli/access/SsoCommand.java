@@ -1,7 +1,7 @@
 package io.ashlar.cli.access;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.SecretFile;
 import io.ashlar.cli.common.TextFile;
@@ -17,12 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar sso}. */
 @Command(name = "sso", description = "Let people sign in through an OpenID Connect provider.")
 public final class SsoCommand {
-    private static final String PATH = "/v1/sso/settings";
     private static final Pattern GRANT = Pattern.compile("(.+)=(admin|operator|viewer)(?::(.+))?");
 
     @Command(
@@ -86,7 +84,7 @@ public final class SsoCommand {
                         scopes,
                         secretFile == null ? null : SecretFile.text(secretFile),
                         null);
-        print(connection, connection.client().change("PUT", PATH, request));
+        connection.print(Api.setSso(request), SsoCommand::text);
     }
 
     private static Schemas.SsoGrant grant(Connection connection, String text) {
@@ -102,7 +100,7 @@ public final class SsoCommand {
 
     @Command(name = "show", description = "Show the provider, and the roles of its groups.")
     void show(@Mixin Connection connection) {
-        print(connection, connection.client().get(PATH));
+        connection.print(Api.showSso(), SsoCommand::text);
     }
 
     @Command(
@@ -110,12 +108,10 @@ public final class SsoCommand {
             description =
                     "Turn single sign-on off. Sessions last until they expire, or 'ashlar token revoke' ends them.")
     void off(@Mixin Connection connection) {
-        connection.print(
-                connection.client().change("DELETE", PATH, null), () -> "single sign-on is off\n");
+        connection.print(Api.deleteSso(), "single sign-on is off\n");
     }
 
-    private static void print(Connection connection, JsonNode json) {
-        Schemas.SsoSettings settings = ClusterClient.convert(json, Schemas.SsoSettings.class);
+    private static String text(Schemas.SsoSettings settings) {
         Table table = new Table("GROUP", "ROLE", "PROJECT");
         for (Schemas.SsoGrant grant : Objects.requireNonNull(settings.grants())) {
             table.row(
@@ -123,25 +119,20 @@ public final class SsoCommand {
                     String.valueOf(grant.role()),
                     Objects.requireNonNullElse(grant.project(), "-"));
         }
-        connection.print(
-                json,
-                () ->
-                        PrintableText.escape(
-                                        "provider "
-                                                + settings.issuer()
-                                                + ", client "
-                                                + settings.clientId()
-                                                + (Boolean.TRUE.equals(settings.hasClientSecret())
-                                                        ? " with a secret"
-                                                        : "")
-                                                + ", groups claim "
-                                                + settings.groupsClaim()
-                                                + (settings.scopes() == null
-                                                        ? ""
-                                                        : ", scopes "
-                                                                + String.join(
-                                                                        " ", settings.scopes())))
-                                + "\n\n"
-                                + table.render());
+        return PrintableText.escape(
+                        "provider "
+                                + settings.issuer()
+                                + ", client "
+                                + settings.clientId()
+                                + (Boolean.TRUE.equals(settings.hasClientSecret())
+                                        ? " with a secret"
+                                        : "")
+                                + ", groups claim "
+                                + settings.groupsClaim()
+                                + (settings.scopes() == null
+                                        ? ""
+                                        : ", scopes " + String.join(" ", settings.scopes())))
+                + "\n\n"
+                + table.render();
     }
 }

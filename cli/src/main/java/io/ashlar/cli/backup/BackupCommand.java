@@ -1,9 +1,11 @@
 package io.ashlar.cli.backup;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.Reply;
 import io.ashlar.cli.common.CliException;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -27,16 +30,13 @@ public final class BackupCommand {
             @Mixin Connection connection,
             @Mixin WaitOption wait,
             @Parameters(paramLabel = "POLICY", description = "The policy.") String name) {
-        JsonNode json = connection.client().change("POST", PolicyCommand.path(name) + "/run", null);
+        var reply = connection.send(Api.runBackup(name));
         if (wait.isWanted()) {
             WaitOption.forBackup(connection, name);
         } else {
-            connection.print(
-                    json,
-                    () ->
-                            "a backup of policy "
-                                    + name
-                                    + " starts; 'ashlar backup status' shows its progress\n");
+            String text =
+                    "a backup of policy %s starts; 'ashlar backup status' shows its progress\n";
+            connection.print(reply, _ -> text.formatted(name));
         }
     }
 
@@ -50,17 +50,13 @@ public final class BackupCommand {
             @Mixin Connection connection,
             @Mixin WaitOption wait,
             @Parameters(paramLabel = "POLICY", description = "The policy.") String name) {
-        JsonNode json =
-                connection.client().change("POST", PolicyCommand.path(name) + "/verify", null);
+        var reply = connection.send(Api.verifyBackups(name));
         if (wait.isWanted()) {
             WaitOption.forVerification(connection, name);
         } else {
-            connection.print(
-                    json,
-                    () ->
-                            "the backups of policy "
-                                    + name
-                                    + " are being verified; 'ashlar backup status' shows the progress\n");
+            String text =
+                    "the backups of policy %s are being verified; 'ashlar backup status' shows the progress\n";
+            connection.print(reply, _ -> text.formatted(name));
         }
     }
 
@@ -76,30 +72,17 @@ public final class BackupCommand {
                             description = "Show this one in full.")
                     @Nullable String name) {
         if (name != null) {
-            JsonNode json = connection.client().get(PolicyCommand.path(name));
-            connection.print(
-                    json,
-                    () ->
-                            BackupText.policy(
-                                    ClusterClient.convert(json, Schemas.BackupPolicy.class)));
+            connection.print(Api.showBackupPolicy(name), BackupText::policy);
             return;
         }
-        JsonNode policies = connection.client().get(PolicyCommand.PATH);
-        JsonNode fills = connection.client().get("/v1/restores");
+        var policies = connection.send(Api.listBackupPolicies());
+        var fills = connection.send(Api.listRestores());
         ObjectNode both = JsonNodeFactory.instance.objectNode();
-        both.set("policies", policies);
-        both.set("restores", fills);
+        both.set("policies", policies.json());
+        both.set("restores", fills.json());
         connection.print(
                 both,
-                () ->
-                        BackupText.policies(
-                                        List.of(
-                                                ClusterClient.convert(
-                                                        policies, Schemas.BackupPolicy[].class)))
-                                + BackupText.fills(
-                                        List.of(
-                                                ClusterClient.convert(
-                                                        fills, Schemas.Fill[].class))));
+                () -> BackupText.policies(policies.value()) + BackupText.fills(fills.value()));
     }
 
     @Command(
@@ -109,42 +92,34 @@ public final class BackupCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "REPOSITORY", description = "The repository.")
                     String repository) {
-        JsonNode json = backups(connection, RepositoryCommand.path(repository));
-        connection.print(
-                json,
-                () ->
-                        BackupText.backups(
-                                List.of(
-                                        ClusterClient.convert(
-                                                json, Schemas.VolumeBackup[].class))));
+        connection.print(backups(connection, repository), BackupText::backups);
     }
 
     /** Oldest first. Warns of series that are unreadable. */
-    private static JsonNode backups(Connection connection, String path) {
+    private static Reply<List<Schemas.VolumeBackup>> backups(
+            Connection connection, String repository) {
+        var series = Api.listBackupSeries(repository);
         JsonNode all;
         try {
-            all = connection.client().get(path + "/series");
+            all = connection.send(series).json();
         } catch (CliException e) {
-            if (String.valueOf(e.getMessage()).contains(path + "/series")) {
-                return connection.client().get(path + "/backups"); // a node of release 0.4
+            if (String.valueOf(e.getMessage()).contains(series.path())) {
+                return connection.send(Api.listVolumeBackups(repository)); // a node of release 0.4
             }
             throw e;
         }
         BackupText.warnings(
                         all.valueStream()
-                                .map(series ->
-                                        ClusterClient.convert(series, Schemas.BackupSeries.class))
+                                .map(each ->
+                                        ClusterClient.convert(each, Schemas.BackupSeries.class))
                                 .toList())
                 .forEach(connection::warn);
-        return JsonNodeFactory.instance
-                .arrayNode()
-                .addAll(
-                        all.valueStream()
-                                .flatMap(series -> series.path("backups").valueStream())
-                                .sorted(
-                                        Comparator.comparing(
-                                                backup -> backup.path("time").asString()))
-                                .toList());
+        ArrayNode backups = JsonNodeFactory.instance.arrayNode();
+        all.valueStream()
+                .flatMap(each -> each.path("backups").valueStream())
+                .sorted(Comparator.comparing(backup -> backup.path("time").asString()))
+                .forEach(backups::add);
+        return new Reply<>(Api.listVolumeBackups(repository), backups);
     }
 
     @Command(
@@ -170,12 +145,11 @@ public final class BackupCommand {
                             names = "--force",
                             description = "Even if a restore from it began within the last week.")
                     boolean isForced) {
-        String path =
-                RepositoryCommand.path(repository)
-                        + (isSeries ? "/series/" : "/backups/")
-                        + ClusterClient.segment(id)
-                        + (isForced ? "?force=true" : "");
-        new CleanupRequest(connection, "DELETE", path)
+        var call =
+                isSeries
+                        ? Api.deleteBackupSeries(repository, id, isForced)
+                        : Api.deleteVolumeBackup(repository, id, isForced);
+        new CleanupRequest(connection, call)
                 .send(
                         confirmation,
                         ids ->
@@ -201,7 +175,7 @@ public final class BackupCommand {
             @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "REPOSITORY", description = "The repository.")
                     String repository) {
-        new CleanupRequest(connection, "POST", RepositoryCommand.path(repository) + "/prune")
+        new CleanupRequest(connection, Api.pruneBackupRepository(repository))
                 .send(
                         confirmation,
                         ids ->
@@ -259,8 +233,7 @@ public final class BackupCommand {
         var request =
                 new Schemas.RestoreBackup(
                         repository, backup, volumes, name, suffix, pool, isEncrypted ? true : null);
-        JsonNode json = connection.client().change("POST", "/v1/restores", request);
-        wait.forFills(
-                connection, json, () -> List.of(ClusterClient.convert(json, Schemas.Fill[].class)));
+        var reply = connection.send(Api.restoreBackup(request));
+        wait.forFills(connection, reply.json(), reply::value);
     }
 }

@@ -1,9 +1,10 @@
 package io.ashlar.cli.backup;
 
+import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.Reply;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.PrintableText;
@@ -13,32 +14,28 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** A request that deletes backups. It is repeated until the node has completed it. */
-record CleanupRequest(Connection connection, String method, String path) {
+record CleanupRequest(Connection connection, Call<Schemas.BackupCleanup> call) {
     /**
      * @param what describes the action, given the backups that it would delete
      */
     void send(Confirmation confirmation, Function<List<String>, Confirmation.Action> what) {
         if (confirmation.showsAction()) {
-            JsonNode trial = complete(path + (path.contains("?") ? "&" : "?") + "dryRun=true");
-            Confirmation.Action action =
-                    what.apply(ClusterClient.convert(trial, Schemas.BackupCleanup.class).deleted());
+            var trial = complete(call.dryRun());
+            Confirmation.Action action = what.apply(trial.value().deleted());
             if (confirmation.isDryRun()) {
-                connection.print(trial, () -> Confirmation.would(action));
+                connection.print(trial, _ -> Confirmation.would(action));
                 return;
             }
             confirmation.confirm(action);
         }
-        JsonNode json = complete(path);
+        var reply = complete(call);
         connection.print(
-                json,
-                () -> {
-                    var result = ClusterClient.convert(json, Schemas.BackupCleanup.class);
-                    return result.deleted().size()
-                            + " backups deleted, "
-                            + ByteSize.format(result.freedBytes())
-                            + " freed\n";
-                });
-        JsonNode problems = json.path("problems");
+                reply,
+                done ->
+                        "%s backups deleted, %s freed\n"
+                                .formatted(
+                                        done.deleted().size(), ByteSize.format(done.freedBytes())));
+        JsonNode problems = reply.json().path("problems");
         if (!problems.isEmpty()) {
             throw CliException.failed(
                     problems.valueStream()
@@ -47,11 +44,11 @@ record CleanupRequest(Connection connection, String method, String path) {
         }
     }
 
-    private JsonNode complete(String target) {
+    private Reply<Schemas.BackupCleanup> complete(Call<Schemas.BackupCleanup> step) {
         while (true) {
-            JsonNode json = connection.client().change(method, target, null);
-            if (json.path("isComplete").asBoolean(true)) {
-                return json;
+            var reply = connection.send(step);
+            if (reply.json().path("isComplete").asBoolean(true)) {
+                return reply;
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.ashlar.cli.backup;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +9,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar volume live-import}. */
 @Command(
@@ -43,8 +42,7 @@ public final class LiveImportCommand implements Runnable {
     @Override
     public void run() {
         var request = new Schemas.LiveImport(name, source, pool, logicalBlockBytes, isEncrypted);
-        JsonNode json = connection.client().change("POST", "/v1/live-imports", request);
-        wait.forFills(
-                connection, json, () -> List.of(ClusterClient.convert(json, Schemas.Fill.class)));
+        var reply = connection.send(Api.importLive(request));
+        wait.forFills(connection, reply.json(), () -> List.of(reply.value()));
     }
 }

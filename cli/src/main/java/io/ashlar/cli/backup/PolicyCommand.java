@@ -1,7 +1,7 @@
 package io.ashlar.cli.backup;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.TimeSpan;
@@ -13,7 +13,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar backup policy}. */
 @Command(
@@ -21,11 +20,6 @@ import tools.jackson.databind.JsonNode;
         description =
                 "Say which volumes are backed up together, how often, and which backups are kept.")
 final class PolicyCommand {
-    static final String PATH = "/v1/backup-policies";
-
-    static String path(String name) {
-        return PATH + "/" + ClusterClient.segment(name);
-    }
 
     /** The settings of a policy; one that is absent stays as it is. */
     static final class Settings {
@@ -152,42 +146,25 @@ final class PolicyCommand {
         Schemas.SetBackupPolicy wanted = settings.request(connection, volumes);
         Optional<Confirmation.Action> loss =
                 confirmation.showsAction() ? loss(connection, name, wanted) : Optional.empty();
-        if (confirmation.isDryRun()) {
-            confirmation.change(
-                    connection,
-                    loss.orElse(new Confirmation.Action("set policy " + name, false)),
-                    "PUT",
-                    path(name),
-                    wanted,
-                    _ -> "");
+        var action =
+                loss.orElse(new Confirmation.Action("set policy " + name, false).askingIf(false));
+        if (!confirmation.proceeds(connection, action, Api.setBackupPolicy(name, wanted))) {
             return;
         }
-        loss.ifPresent(confirmation::confirm);
-        JsonNode json = connection.client().change("PUT", path(name), wanted);
+        var reply = connection.send(Api.setBackupPolicy(name, wanted));
         if (wait.isWanted()) {
             WaitOption.forBackup(connection, name);
         } else {
-            connection.print(
-                    json,
-                    () ->
-                            BackupText.policy(
-                                    ClusterClient.convert(json, Schemas.BackupPolicy.class)));
+            connection.print(reply, BackupText::policy);
         }
     }
 
     /** What a change of an existing policy gives up. */
     private static Optional<Confirmation.Action> loss(
             Connection connection, String name, Schemas.SetBackupPolicy wanted) {
-        for (var before :
-                ClusterClient.convert(
-                        connection.client().get(PATH), Schemas.BackupPolicy[].class)) {
+        for (var before : connection.call(Api.listBackupPolicies())) {
             if (before.name().equals(name)) {
-                var after =
-                        ClusterClient.convert(
-                                connection
-                                        .client()
-                                        .change("PUT", path(name) + "?dryRun=true", wanted),
-                                Schemas.BackupPolicy.class);
+                var after = connection.call(Api.setBackupPolicy(name, wanted).dryRun());
                 List<String> removed = new ArrayList<>(BackupText.volumes(before));
                 removed.removeAll(BackupText.volumes(after));
                 boolean keepsFewer =
@@ -217,9 +194,7 @@ final class PolicyCommand {
         confirmation.change(
                 connection,
                 new Confirmation.Action("delete policy " + name, false),
-                "DELETE",
-                path(name),
-                null,
-                _ -> "policy " + name + " deleted; its backups stay in the repository\n");
+                Api.deleteBackupPolicy(name),
+                "policy " + name + " deleted; its backups stay in the repository\n");
     }
 }

@@ -1,32 +1,25 @@
 package io.ashlar.cli.backup;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.backup.store.StoreLocation;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.PrintableText;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar backup repository}. */
 @Command(
         name = "repository",
         description = "Add, list, check and remove the places where backups are stored.")
 final class RepositoryCommand {
-    private static final String PATH = "/v1/backup-repositories";
-
-    static String path(String name) {
-        return PATH + "/" + ClusterClient.segment(name);
-    }
 
     @Command(
             name = "add",
@@ -81,12 +74,10 @@ final class RepositoryCommand {
                     options.keyFile()
                             + " has a new key. Keep a copy outside the cluster: no backup can be restored without it");
         }
-        JsonNode json = connection.client().change("PUT", path(name), request);
         connection.print(
-                json,
-                () -> {
-                    for (Schemas.RepositoryCheck check :
-                            checks(connection.client().get(path(name) + "/check"))) {
+                Api.setBackupRepository(name, request),
+                repository -> {
+                    for (var check : connection.call(Api.checkBackupRepository(name))) {
                         if (check.problem() != null) {
                             connection.warn(
                                     "node "
@@ -95,30 +86,17 @@ final class RepositoryCommand {
                                             + PrintableText.escape(check.problem()));
                         }
                     }
+                    boolean isNew = Boolean.TRUE.equals(repository.isCreated());
                     return "repository "
                             + name
                             + " is ready"
-                            + (json.path("isCreated").asBoolean(false)
-                                    ? "; it is new and empty"
-                                    : "")
-                            + "\n";
+                            + (isNew ? "; it is new and empty\n" : "\n");
                 });
-    }
-
-    private static List<Schemas.RepositoryCheck> checks(JsonNode json) {
-        return List.of(ClusterClient.convert(json, Schemas.RepositoryCheck[].class));
     }
 
     @Command(name = "list", description = "List the repositories.")
     void list(@Mixin Connection connection) {
-        JsonNode json = connection.client().get(PATH);
-        connection.print(
-                json,
-                () ->
-                        BackupText.repositories(
-                                List.of(
-                                        ClusterClient.convert(
-                                                json, Schemas.BackupRepository[].class))));
+        connection.print(Api.listBackupRepositories(), BackupText::repositories);
     }
 
     @Command(
@@ -128,9 +106,9 @@ final class RepositoryCommand {
     void check(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The repository.") String name) {
-        JsonNode json = connection.client().get(path(name) + "/check");
-        connection.print(json, () -> BackupText.checks(checks(json)));
-        long failed = checks(json).stream().filter(check -> check.problem() != null).count();
+        var reply = connection.send(Api.checkBackupRepository(name));
+        connection.print(reply, BackupText::checks);
+        long failed = reply.value().stream().filter(check -> check.problem() != null).count();
         if (failed > 0) {
             throw CliException.failed(failed + " nodes cannot use repository " + name);
         }
@@ -150,9 +128,7 @@ final class RepositoryCommand {
                                 + name
                                 + "; its backups can then be read only with its key file",
                         false),
-                "DELETE",
-                path(name),
-                null,
-                _ -> "repository " + name + " removed; its backups stay\n");
+                Api.removeBackupRepository(name),
+                "repository " + name + " removed; its backups stay\n");
     }
 }

@@ -1,8 +1,9 @@
 package io.ashlar.cli.backup;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.Reply;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.PolledProgress;
 import io.ashlar.common.PrintableText;
@@ -33,10 +34,9 @@ final class WaitOption {
     }
 
     static void forBackup(Connection connection, String name) {
-        JsonNode json =
-                await(connection, name, policy -> policy.isRequested() || isBackingUp(policy));
-        var policy = ClusterClient.convert(json, Schemas.BackupPolicy.class);
-        connection.print(json, () -> BackupText.last(policy) + "\n");
+        var reply = await(connection, name, policy -> policy.isRequested() || isBackingUp(policy));
+        var policy = reply.value();
+        connection.print(reply, _ -> BackupText.last(policy) + "\n");
         if (policy.lostVolumes() != null) {
             connection.warn(
                     "the policy does not back up " + String.join(", ", policy.lostVolumes()));
@@ -57,11 +57,11 @@ final class WaitOption {
     }
 
     static void forVerification(Connection connection, String name) {
-        JsonNode json = await(connection, name, Schemas.BackupPolicy::isVerifying);
-        List<String> damaged = ClusterClient.convert(json, Schemas.BackupPolicy.class).damaged();
+        var reply = await(connection, name, Schemas.BackupPolicy::isVerifying);
+        List<String> damaged = reply.value().damaged();
         connection.print(
-                json,
-                () -> damaged.isEmpty() ? "all backups of policy " + name + " are intact\n" : "");
+                reply,
+                _ -> damaged.isEmpty() ? "all backups of policy " + name + " are intact\n" : "");
         if (!damaged.isEmpty()) {
             throw CliException.failed(
                     "these backups are damaged or missing: "
@@ -70,15 +70,15 @@ final class WaitOption {
         }
     }
 
-    private static JsonNode await(
+    private static Reply<Schemas.BackupPolicy> await(
             Connection connection, String name, Predicate<Schemas.BackupPolicy> isBusy) {
         var bar = new PolledProgress(connection);
         try {
             while (true) {
-                JsonNode json = connection.client().get(PolicyCommand.path(name));
-                var policy = ClusterClient.convert(json, Schemas.BackupPolicy.class);
+                var reply = connection.send(Api.showBackupPolicy(name));
+                var policy = reply.value();
                 if (!isBusy.test(policy)) {
-                    return json;
+                    return reply;
                 }
                 if (policy.error() != null) {
                     throw CliException.failed(
@@ -151,12 +151,11 @@ final class WaitOption {
     }
 
     private static Schemas.Job job(Connection connection, Schemas.Fill fill) {
-        return connection.client().get("/v1/jobs/" + fill.job(), Schemas.Job.class);
+        return connection.call(Api.showJob(Objects.requireNonNull(fill.job())));
     }
 
     private static void failIfStalled(Connection connection, String volume) {
-        for (var condition :
-                connection.client().get("/v1/health", Schemas.HealthReport.class).conditions()) {
+        for (var condition : connection.call(Api.showHealth()).conditions()) {
             if (condition.code().equals("RESTORE_STALLED")
                     && condition.subject().equals("volume/" + volume)) {
                 throw CliException.failed(

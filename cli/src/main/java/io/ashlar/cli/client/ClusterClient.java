@@ -1,6 +1,7 @@
 package io.ashlar.cli.client;
 
 import io.ashlar.api.ApiClient;
+import io.ashlar.api.Call;
 import io.ashlar.api.ClientJson;
 import io.ashlar.api.Request;
 import io.ashlar.api.Response;
@@ -12,9 +13,7 @@ import io.ashlar.security.ClusterTrust;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.net.http.HttpConnectTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -26,7 +25,6 @@ import java.util.UUID;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -137,29 +135,21 @@ public final class ClusterClient {
                         + " http://127.0.0.1:7480");
     }
 
-    /** Quotes one segment of a path. */
-    public static String segment(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    /** Sends the call, and returns its result. */
+    public <T> T call(Call<T> call) {
+        return send(call).value();
     }
 
-    public <T> T get(String path, Class<T> type) {
-        return convert(get(path), type);
-    }
-
-    public <T> T get(String path, TypeReference<T> type) {
-        return convert(get(path), ClientJson.MAPPER.constructType(type));
-    }
-
-    /** Sends a change, and converts the response. */
-    public <T> T post(String path, Object body, Class<T> type) {
-        return convert(change("POST", path, body), type);
+    public <T> Reply<T> send(Call<T> call) {
+        return new Reply<>(call, body(download(call)));
     }
 
     public static <T> T convert(JsonNode json, Class<T> type) {
         return convert(json, ClientJson.MAPPER.constructType(type));
     }
 
-    private static <T> T convert(JsonNode json, JavaType type) {
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the callers know the type
+    static <T> T convert(JsonNode json, JavaType type) {
         try {
             return ClientJson.MAPPER.treeToValue(json, type);
         } catch (JacksonException e) {
@@ -169,24 +159,14 @@ public final class ClusterClient {
         }
     }
 
-    /** The unconverted response. */
-    public JsonNode get(String path) {
-        return body(download(path));
+    /** A successful response, whatever its type. */
+    public Response download(Call<?> call) {
+        return sendToAny(call, client::send);
     }
 
-    /** A successful response to a GET, whatever its type. */
-    public Response download(String path) {
-        return sendToAny("GET", path, null, client::send);
-    }
-
-    /** Writes a successful response to a GET into an existing file. */
-    public void download(String path, Path file) {
-        sendToAny("GET", path, null, (node, request) -> client.download(node, request, file));
-    }
-
-    /** Sends a change; returns the response body, if any. */
-    public JsonNode change(String method, String path, @Nullable Object body) {
-        return body(sendToAny(method, path, body, client::send));
+    /** Writes a successful response into an existing file. */
+    public void download(Call<?> call, Path file) {
+        sendToAny(call, (node, request) -> client.download(node, request, file));
     }
 
     private interface Attempt {
@@ -194,7 +174,7 @@ public final class ClusterClient {
     }
 
     /** Returns a successful response. */
-    private Response sendToAny(String method, String path, @Nullable Object body, Attempt attempt) {
+    private Response sendToAny(Call<?> call, Attempt attempt) {
         String key = UUID.randomUUID().toString();
         Response refused = null;
         String unanswered = null;
@@ -202,7 +182,11 @@ public final class ClusterClient {
         List<String> silent = new ArrayList<>();
         for (URI node : nodes) {
             try {
-                Response response = send(node, request(method, path, body, key), attempt);
+                Response response =
+                        send(
+                                node,
+                                request(call.method(), call.target(), call.body(), key),
+                                attempt);
                 if (response.isSuccess()) {
                     return response;
                 }
@@ -213,7 +197,7 @@ public final class ClusterClient {
             } catch (ConnectionFailure.Mismatch e) {
                 mismatch = Reason.of(e);
             } catch (IOException e) {
-                if (method.equals("GET") || wasNotSent(e)) {
+                if (call.method().equals("GET") || wasNotSent(e)) {
                     silent.add(node + " (" + Reason.of(e) + ")");
                 } else {
                     unanswered = node + " was asked and did not answer (" + Reason.of(e) + ")";
@@ -269,10 +253,9 @@ public final class ClusterClient {
         return nodes;
     }
 
-    /** One request to one node, with an optional binary body. */
-    Response exchange(URI node, String method, String path, byte @Nullable [] body)
-            throws IOException {
-        return send(node, new Request(method, path, body, TIMEOUT), client::send);
+    /** One request to one node, without an idempotency key. */
+    Response exchange(URI node, Call<?> call) throws IOException {
+        return send(node, new Request(call, TIMEOUT), client::send);
     }
 
     private static Request request(String method, String path, @Nullable Object body, String key) {

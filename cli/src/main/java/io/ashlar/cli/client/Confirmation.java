@@ -1,11 +1,10 @@
 package io.ashlar.cli.client;
 
+import io.ashlar.api.Call;
 import io.ashlar.cli.common.CliException;
 import java.io.Console;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The confirmation options of destructive commands. On a terminal they prompt first. Without one
@@ -17,8 +16,18 @@ public final class Confirmation {
      *
      * @param what completes "this would ..."
      * @param deletes whether it deletes data, now or later
+     * @param asks false if only a dry run shows it
      */
-    public record Action(String what, boolean deletes) {}
+    public record Action(String what, boolean deletes, boolean asks) {
+        public Action(String what, boolean deletes) {
+            this(what, deletes, true);
+        }
+
+        /** For a command that is destructive only with some arguments. */
+        public Action askingIf(boolean isDestructive) {
+            return new Action(what, deletes, isDestructive);
+        }
+    }
 
     @Option(
             names = {"-y", "--yes"},
@@ -29,22 +38,27 @@ public final class Confirmation {
     private boolean dryRun;
 
     /** Sends a change after confirmation, or as a dry run, and prints the result. */
-    public void change(
-            Connection connection,
-            Action action,
-            String method,
-            String path,
-            @Nullable Object body,
-            Function<JsonNode, String> done) {
-        if (dryRun) {
-            String tried = path + (path.contains("?") ? "&" : "?") + "dryRun=true";
-            JsonNode json = connection.client().change(method, tried, body);
-            connection.print(json, () -> would(action));
-            return;
+    public <T> void change(
+            Connection connection, Action action, Call<T> call, Function<T, String> done) {
+        if (proceeds(connection, action, call)) {
+            connection.print(call, done);
         }
-        confirm(action);
-        JsonNode json = connection.client().change(method, path, body);
-        connection.print(json, () -> done.apply(json));
+    }
+
+    public void change(Connection connection, Action action, Call<?> call, String done) {
+        if (proceeds(connection, action, call)) {
+            connection.print(call, done);
+        }
+    }
+
+    /** Returns true when the change is confirmed. A dry run is sent and printed here instead. */
+    public boolean proceeds(Connection connection, Action action, Call<?> call) {
+        if (dryRun) {
+            connection.print(call.dryRun(), would(action));
+        } else {
+            confirm(action);
+        }
+        return !dryRun;
     }
 
     /** Whether the action's description will be shown; otherwise it need not be computed. */
@@ -66,7 +80,7 @@ public final class Confirmation {
      * @throws CliException unless the action is confirmed
      */
     public void confirm(Action action) {
-        if (yes) {
+        if (yes || !action.asks()) {
             return;
         }
         Console console = System.console();

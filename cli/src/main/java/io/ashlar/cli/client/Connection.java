@@ -1,5 +1,6 @@
 package io.ashlar.cli.client;
 
+import io.ashlar.api.Call;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.common.Yaml;
 import io.ashlar.common.ByteSize;
@@ -7,6 +8,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Stack;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterPreprocessor;
@@ -101,6 +103,28 @@ public final class Connection {
 
     public ParameterException usage(String message) {
         return new ParameterException(spec.commandLine(), message);
+    }
+
+    /** Sends the call, and returns its result. */
+    public <T> T call(Call<T> call) {
+        return client().call(call);
+    }
+
+    public <T> Reply<T> send(Call<T> call) {
+        return client().send(call);
+    }
+
+    /** Sends the call, and prints its response as JSON or YAML, or else the text. */
+    public void print(Call<?> call, String forPeople) {
+        print(send(call).json(), () -> forPeople);
+    }
+
+    public <T> void print(Call<T> call, Function<T, String> forPeople) {
+        print(send(call), forPeople);
+    }
+
+    public <T> void print(Reply<T> reply, Function<T, String> forPeople) {
+        print(reply.json(), () -> forPeople.apply(reply.value()));
     }
 
     /** Prints the response as JSON or YAML, or the caller's text. */

@@ -1,5 +1,6 @@
 package io.ashlar.cli.client;
 
+import io.ashlar.api.Call;
 import io.ashlar.api.Response;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.Reason;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * A retrying client for long transfers. If a node is unreachable or has no leader, it tries the
@@ -39,18 +38,18 @@ public final class RetryingClient {
         this.nodes = client.nodes();
     }
 
-    public JsonNode get(String path) {
-        return ClusterClient.body(send("GET", path, null));
+    public <T> T call(Call<T> call) {
+        return send(call).value();
     }
 
-    public <T> T get(String path, Class<T> type) {
-        return ClusterClient.convert(get(path), type);
+    public <T> Reply<T> send(Call<T> call) {
+        return new Reply<>(call, ClusterClient.body(exchange(call)));
     }
 
     /** Reads a piece of data and verifies its checksum; empty if it is all zeros. */
-    public Optional<Payload> read(String path) {
+    public Optional<Payload> read(Call<byte[]> call) {
         for (int attempt = 1; ; attempt++) {
-            Response response = send("GET", path, null);
+            Response response = exchange(call);
             if (response.status() == STATUS_EMPTY) {
                 return Optional.empty();
             }
@@ -73,21 +72,11 @@ public final class RetryingClient {
         }
     }
 
-    private static String checksum(byte[] data) {
+    public static String checksum(byte[] data) {
         return String.format(Locale.ROOT, "%08x", Crc32c.of(data, 0, data.length));
     }
 
-    /** Writes a piece of data, with its checksum. */
-    public void write(String path, Payload data) {
-        byte[] body = data.toByteArray();
-        ClusterClient.body(send("PUT", path + "&checksum=" + checksum(body), body));
-    }
-
-    public void put(String path) {
-        ClusterClient.body(send("PUT", path, null));
-    }
-
-    private Response send(String method, String path, byte @Nullable [] body) {
+    private Response exchange(Call<?> call) {
         long begun = System.nanoTime();
         Response refused = null;
         for (int attempt = 0; ; attempt++) {
@@ -95,7 +84,7 @@ public final class RetryingClient {
             int chosen = Math.floorMod(seen, nodes.size());
             String problem;
             try {
-                Response response = client.exchange(nodes.get(chosen), method, path, body);
+                Response response = client.exchange(nodes.get(chosen), call);
                 if (response.status() != STATUS_UNAVAILABLE) {
                     return response;
                 }

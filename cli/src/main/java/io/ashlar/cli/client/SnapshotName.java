@@ -1,5 +1,8 @@
 package io.ashlar.cli.client;
 
+import io.ashlar.api.Api;
+import io.ashlar.api.Call;
+import io.ashlar.api.Schemas;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -18,12 +21,8 @@ public record SnapshotName(String volume, String name) {
         }
     }
 
-    /** Its API path. */
-    public String path() {
-        return "/v1/volumes/"
-                + ClusterClient.segment(volume)
-                + "/snapshots/"
-                + ClusterClient.segment(name);
+    public Call<Schemas.Snapshot> show() {
+        return Api.showSnapshot(volume, name);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.setup.InitCommand;
@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar cluster}. */
 @Command(
@@ -21,8 +20,7 @@ import tools.jackson.databind.JsonNode;
 public final class ClusterCommand {
     @Command(name = "show", description = "Show the settings.")
     void show(@Mixin Connection connection) {
-        JsonNode json = connection.client().get("/v1/settings");
-        connection.print(json, () -> text(ClusterClient.convert(json, Schemas.Settings.class)));
+        connection.print(Api.showSettings(), ClusterCommand::text);
     }
 
     @Command(name = "set", description = "Change the given settings, with immediate effect.")
@@ -113,24 +111,20 @@ public final class ClusterCommand {
                 && failover == null) {
             throw connection.usage("name a setting to change; 'ashlar cluster show' lists them");
         }
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PATCH",
-                                "/v1/settings",
-                                new Schemas.Settings(
-                                        away == null ? null : connection.seconds(away),
-                                        moves,
-                                        rebalance,
-                                        connection.bytes(copyMin),
-                                        connection.bytes(copyMax),
-                                        explicitAlua,
-                                        trash == null ? null : connection.seconds(trash),
-                                        voters == null ? null : voters(connection, voters),
-                                        preferredSite,
-                                        failover));
-        connection.print(json, () -> text(ClusterClient.convert(json, Schemas.Settings.class)));
+        connection.print(
+                Api.changeSettings(
+                        new Schemas.Settings(
+                                away == null ? null : connection.seconds(away),
+                                moves,
+                                rebalance,
+                                connection.bytes(copyMin),
+                                connection.bytes(copyMax),
+                                explicitAlua,
+                                trash == null ? null : connection.seconds(trash),
+                                voters == null ? null : voters(connection, voters),
+                                preferredSite,
+                                failover)),
+                ClusterCommand::text);
     }
 
     private static int voters(Connection connection, String text) {

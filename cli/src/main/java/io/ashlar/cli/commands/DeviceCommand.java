@@ -1,5 +1,6 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
@@ -14,7 +15,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -68,28 +68,16 @@ public final class DeviceCommand {
                             description =
                                     "'auto' is the class in the node's configuration, or else the detected one.")
                     String deviceClass) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                "/v1/nodes/" + node + "/devices/" + device + "/settings",
-                                new Schemas.DeviceSettings(deviceClass));
         connection.print(
-                json,
-                () -> "device " + device + " of node " + node + " has class " + deviceClass + "\n");
+                Api.setDevice(node, device, new Schemas.DeviceSettings(deviceClass)),
+                "device " + device + " of node " + node + " has class " + deviceClass + "\n");
     }
 
     private static void setState(
             Connection connection, int node, UUID device, String state, String result) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                "/v1/nodes/" + node + "/devices/" + device + "/state",
-                                new Schemas.DeviceState(state));
-        connection.print(json, () -> "device " + device + " of node " + node + " " + result + "\n");
+        connection.print(
+                Api.setDeviceState(node, device, new Schemas.DeviceState(state)),
+                "device " + device + " of node " + node + " " + result + "\n");
     }
 
     @Command(
@@ -123,10 +111,8 @@ public final class DeviceCommand {
                     new Confirmation.Action(
                             "set aside what is left on device " + device + " of node " + node,
                             false),
-                    "POST",
-                    replacePath(node, device),
-                    request,
-                    json -> replaced(node, json));
+                    Api.replaceDevice(node, device, request),
+                    result -> replaced(node, result));
         } else if (device == null && index != null) {
             replaceAll(connection, confirmation, node, index, request);
         } else {
@@ -143,7 +129,7 @@ public final class DeviceCommand {
             Schemas.ReplaceDevice request) {
         ClusterClient client = connection.client();
         List<UUID> devices =
-                client.get("/v1/nodes/" + node, Schemas.Node.class).devices().stream()
+                client.call(Api.showNode(node)).devices().stream()
                         .filter(each ->
                                 each.failure() != null
                                         && each.indexDirectory() != null
@@ -156,8 +142,7 @@ public final class DeviceCommand {
                     "node %s reports no failed device with its index in %s; see 'ashlar node show %s'"
                             .formatted(node, index, node));
         }
-        devices.forEach(
-                each -> client.change("POST", replacePath(node, each) + "?dryRun=true", request));
+        devices.forEach(each -> client.send(Api.replaceDevice(node, each, request).dryRun()));
         var action =
                 new Confirmation.Action(
                         "format the devices %s of node %s".formatted(devices, node), false);
@@ -168,21 +153,18 @@ public final class DeviceCommand {
         }
         confirmation.confirm(action);
         devices.forEach(
-                each -> results.add(client.change("POST", replacePath(node, each), request)));
+                each -> results.add(client.send(Api.replaceDevice(node, each, request)).json()));
         connection.print(
                 results,
                 () ->
                         results.valueStream()
-                                .map(json -> replaced(node, json))
+                                .map(json ->
+                                        ClusterClient.convert(json, Schemas.DeviceReplaced.class))
+                                .map(result -> replaced(node, result))
                                 .collect(Collectors.joining()));
     }
 
-    private static String replacePath(int node, UUID device) {
-        return "/v1/nodes/" + node + "/devices/" + device + "/replace";
-    }
-
-    private static String replaced(int node, JsonNode json) {
-        var result = ClusterClient.convert(json, Schemas.DeviceReplaced.class);
+    private static String replaced(int node, Schemas.DeviceReplaced result) {
         return "device %s takes the place of %s on node %s; 'ashlar status' shows the rebuild\n"
                 .formatted(result.device(), result.failed(), node);
     }

@@ -1,8 +1,9 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.Reply;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.HealthText;
 import io.ashlar.security.CredentialException;
@@ -14,7 +15,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar health}. Its exit codes are those of a Nagios plugin. */
 @Command(
@@ -41,16 +41,14 @@ public final class HealthCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        JsonNode json;
+        Reply<Schemas.HealthReport> reply;
         try {
-            json = connection.client().get("/v1/health");
-            connection.print(
-                    json,
-                    () -> HealthText.of(ClusterClient.convert(json, Schemas.HealthReport.class)));
+            reply = connection.send(Api.showHealth());
+            connection.print(reply, HealthText::of);
         } catch (CliException | CredentialException e) {
             throw CliException.unreachable(String.valueOf(e.getMessage()));
         }
-        return switch (json.path("status").asString("")) {
+        return switch (reply.json().path("status").asString("")) {
             case "OK" -> 0;
             case "WARNING" -> 1;
             case "CRITICAL" -> 2;
@@ -77,8 +75,7 @@ public final class HealthCommand implements Callable<Integer> {
                     String time) {
         refuseOptionsBeforeVerb(target);
         var request = new Schemas.SetMute(subject, target.seconds(time));
-        JsonNode json = target.client().change("PUT", mutePath(code), request);
-        target.print(json, () -> HealthText.mute(ClusterClient.convert(json, Schemas.Mute.class)));
+        target.print(Api.muteHealth(code, request), HealthText::mute);
     }
 
     @Command(name = "unmute", description = "End a mute early.")
@@ -91,13 +88,7 @@ public final class HealthCommand implements Callable<Integer> {
                             description = "The subject that the mute names, if it names one.")
                     @Nullable String subject) {
         refuseOptionsBeforeVerb(target);
-        String query = subject == null ? "" : "?subject=" + ClusterClient.segment(subject);
-        JsonNode json = target.client().change("DELETE", mutePath(code) + query, null);
-        target.print(json, () -> code + " is unmuted\n");
-    }
-
-    private static String mutePath(String code) {
-        return "/v1/health/mutes/" + ClusterClient.segment(code);
+        target.print(Api.unmuteHealth(code, subject), code + " is unmuted\n");
     }
 
     /**

@@ -1,7 +1,8 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
+import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.SecretFile;
@@ -9,7 +10,6 @@ import io.ashlar.cli.text.StatusText;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.crypt.NvmeKey;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +23,6 @@ import tools.jackson.databind.node.ObjectNode;
         name = "host",
         description = "Create, list, show, fence and delete hosts, and set their secrets and keys.")
 public final class HostCommand {
-    private static final String PATH = "/v1/hosts/";
 
     /** The option of the commands that can lock a host out of a protocol. */
     static final class Force {
@@ -32,10 +31,6 @@ public final class HostCommand {
                 description =
                         "Go on even if the host is left with secrets for only one of iSCSI and NVMe, so that it cannot use the other.")
         private boolean isForced;
-
-        String query() {
-            return isForced ? "?force=true" : "";
-        }
     }
 
     /** The options that supply an NVMe key. */
@@ -72,32 +67,26 @@ public final class HostCommand {
     void create(
             @Mixin Connection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
-        JsonNode json =
-                connection.client().change("POST", "/v1/hosts", new Schemas.CreateHost(host));
+        var reply = connection.send(Api.createHost(new Schemas.CreateHost(host)));
         if (!host.strip().matches("(?i)([in]qn|eui|naa)\\..*")) {
             connection.warn(
                     "'"
                             + host
                             + "' is not an IQN, EUI, NAA or NQN; the host must log in with exactly this name");
         }
-        connection.print(json, () -> "host " + host + " created\n");
+        connection.print(reply, _ -> "host " + host + " created\n");
     }
 
     @Command(name = "list", description = "List the hosts and their mappings.")
     void list(@Mixin Connection connection) {
-        JsonNode json = connection.client().get("/v1/hosts");
-        connection.print(
-                json,
-                () -> StatusText.hosts(List.of(ClusterClient.convert(json, Schemas.Host[].class))));
+        connection.print(Api.listHosts(), StatusText::hosts);
     }
 
     @Command(name = "show", description = "Show one host and its mappings.")
     void show(
             @Mixin Connection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
-        JsonNode json = connection.client().get(PATH + ClusterClient.segment(host));
-        connection.print(
-                json, () -> StatusText.host(ClusterClient.convert(json, Schemas.Host.class)));
+        connection.print(Api.showHost(host), StatusText::host);
     }
 
     @Command(
@@ -113,23 +102,15 @@ public final class HostCommand {
                             required = true,
                             description = "A site of the servers; '' for none.")
                     String site) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                PATH + ClusterClient.segment(host) + "/settings",
-                                new Schemas.HostSettings(site));
-        connection.print(
-                json, () -> StatusText.host(ClusterClient.convert(json, Schemas.Host.class)));
+        connection.print(Api.setHost(host, new Schemas.HostSettings(site)), StatusText::host);
     }
 
     @Command(
             name = "paths",
             description = "List the iSCSI sessions and NVMe controllers that hosts have now.")
     void paths(@Mixin Connection connection) {
-        JsonNode json = connection.client().get("/v1/paths");
-        Schemas.HostPaths all = ClusterClient.convert(json, Schemas.HostPaths.class);
+        var reply = connection.send(Api.listPaths());
+        Schemas.HostPaths all = reply.value();
         all.silent()
                 .forEach(node ->
                         connection.warn(
@@ -142,7 +123,7 @@ public final class HostCommand {
                                 path.node(),
                                 path.protocol() + (path.transport().equals("rdma") ? "/rdma" : ""),
                                 path.initiatorPort()));
-        connection.print(json, table::render);
+        connection.print(reply.json(), table::render);
     }
 
     @Command(
@@ -178,21 +159,17 @@ public final class HostCommand {
         if ("-".equals(secretFile) && "-".equals(mutualSecretFile)) {
             throw connection.usage("standard input can hold one secret only; use a file");
         }
-        String path = PATH + ClusterClient.segment(host) + "/chap" + force.query();
+        String secret = secretFile == null ? null : SecretFile.read(secretFile);
+        String mutual = mutualSecretFile == null ? null : SecretFile.read(mutualSecretFile);
         JsonNode json =
-                secretFile == null
-                        ? connection.client().change("DELETE", path, null)
-                        : connection
-                                .client()
-                                .change(
-                                        "PUT",
-                                        path,
-                                        new Schemas.HostChap(
-                                                SecretFile.read(secretFile),
-                                                mutualSecretFile == null
-                                                        ? null
-                                                        : SecretFile.read(mutualSecretFile)));
-        warnOfLockout(connection, json);
+                change(
+                        connection,
+                        none
+                                ? Api.removeChap(host, force.isForced)
+                                : Api.setChap(
+                                        host,
+                                        new Schemas.HostChap(secret, mutual),
+                                        force.isForced));
         connection.print(
                 json,
                 () ->
@@ -234,12 +211,13 @@ public final class HostCommand {
         }
         String key = source.key(connection, NvmeKey.Kind.DHCHAP);
         String controllerKey = KeySource.key(NvmeKey.Kind.DHCHAP, controllerFile, mutual);
+        var keys = new Schemas.HostDhchap(key, controllerKey);
         JsonNode json =
-                changeKey(
+                change(
                         connection,
-                        host,
-                        "/dhchap" + force.query(),
-                        key == null ? null : new Schemas.HostDhchap(key, controllerKey));
+                        key == null
+                                ? Api.removeDhchap(host, force.isForced)
+                                : Api.setDhchap(host, keys, force.isForced));
         String text =
                 "host "
                         + host
@@ -268,23 +246,14 @@ public final class HostCommand {
             @Mixin Force force) {
         String key = source.key(connection, NvmeKey.Kind.TLS);
         JsonNode json =
-                changeKey(
+                change(
                         connection,
-                        host,
-                        "/tls" + force.query(),
-                        key == null ? null : new Schemas.HostTls(key));
+                        key == null
+                                ? Api.removeTls(host, force.isForced)
+                                : Api.setTls(host, new Schemas.HostTls(key), force.isForced));
         String text =
                 "host " + host + (key == null ? " has no TLS key\n" : " must connect with TLS\n");
         printKeys(connection, json, text, source.generates ? key : null, null);
-    }
-
-    /** Sets a key, or removes it if there is no body. */
-    private static JsonNode changeKey(
-            Connection connection, String host, String route, @Nullable Object body) {
-        String path = PATH + ClusterClient.segment(host) + route;
-        JsonNode json = connection.client().change(body == null ? "DELETE" : "PUT", path, body);
-        warnOfLockout(connection, json);
-        return json;
     }
 
     /** Prints the result with the keys that were generated here. */
@@ -321,24 +290,20 @@ public final class HostCommand {
             @Option(names = "--remove", description = "Remove the NQN.") boolean remove,
             @Mixin Force force) {
         JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                remove ? "DELETE" : "PUT",
-                                PATH
-                                        + ClusterClient.segment(host)
-                                        + "/nqns/"
-                                        + ClusterClient.segment(nqn)
-                                        + (remove ? "" : force.query()),
-                                null);
-        warnOfLockout(connection, json);
+                change(
+                        connection,
+                        remove ? Api.removeNqn(host, nqn) : Api.addNqn(host, nqn, force.isForced));
         connection.print(
                 json,
                 () -> "host " + host + " is " + (remove ? "not " : "") + nqn + " with NVMe\n");
     }
 
-    /** Warns if a host has secrets for only one protocol, which locks it out of the other. */
-    private static void warnOfLockout(Connection connection, JsonNode host) {
+    /**
+     * Sends a change, and warns if the host then has secrets for only one protocol, which locks it
+     * out of the other.
+     */
+    private static JsonNode change(Connection connection, Call<Schemas.Host> call) {
+        JsonNode host = connection.send(call).json();
         String name = host.path("name").asString("");
         boolean isNqn = name.startsWith("nqn.");
         boolean hasChap = !host.path("chap").asString("NONE").equals("NONE");
@@ -358,6 +323,7 @@ public final class HostCommand {
                             + " has an NVMe key and no CHAP secret, so it cannot log in over iSCSI;"
                             + " if it needs to, set a secret with 'ashlar host chap'");
         }
+        return host;
     }
 
     @Command(
@@ -373,21 +339,15 @@ public final class HostCommand {
         confirmation.change(
                 connection,
                 new Confirmation.Action("take all volumes away from host " + host, false),
-                "PUT",
-                PATH + ClusterClient.segment(host) + "/fence",
-                null,
-                _ -> "host " + host + " is fenced\n");
+                Api.fenceHost(host),
+                "host " + host + " is fenced\n");
     }
 
     @Command(name = "unfence", description = "Give a fenced host access to its volumes again.")
     void unfence(
             @Mixin Connection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change("DELETE", PATH + ClusterClient.segment(host) + "/fence", null);
-        connection.print(json, () -> "host " + host + " is not fenced\n");
+        connection.print(Api.unfenceHost(host), "host " + host + " is not fenced\n");
     }
 
     @Command(name = "delete", description = "Delete a host that has no mappings, and its secrets.")
@@ -398,9 +358,7 @@ public final class HostCommand {
         confirmation.change(
                 connection,
                 new Confirmation.Action("delete host " + host + " and its secrets", false),
-                "DELETE",
-                PATH + ClusterClient.segment(host),
-                null,
-                _ -> "host " + host + " deleted\n");
+                Api.deleteHost(host),
+                "host " + host + " deleted\n");
     }
 }

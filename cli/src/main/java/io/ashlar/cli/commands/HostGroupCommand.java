@@ -1,15 +1,13 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.text.HostGroupText;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar host-group}. */
 @Command(
@@ -20,37 +18,26 @@ import tools.jackson.databind.JsonNode;
                     + " the same LUNs; each may also have its own mappings."
         })
 public final class HostGroupCommand {
-    private static final String PATH = "/v1/host-groups/";
 
     @Command(name = "create", description = "Create a host group.")
     void create(
             @Mixin Connection connection,
             @Parameters(paramLabel = "GROUP", description = "Its name.") String group) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change("POST", "/v1/host-groups", new Schemas.CreateHostGroup(group));
-        connection.print(json, () -> "host group " + group + " created\n");
+        connection.print(
+                Api.createHostGroup(new Schemas.CreateHostGroup(group)),
+                "host group " + group + " created\n");
     }
 
     @Command(name = "list", description = "List the host groups.")
     void list(@Mixin Connection connection) {
-        JsonNode json = connection.client().get("/v1/host-groups");
-        connection.print(
-                json,
-                () ->
-                        HostGroupText.groups(
-                                List.of(ClusterClient.convert(json, Schemas.HostGroup[].class))));
+        connection.print(Api.listHostGroups(), HostGroupText::groups);
     }
 
     @Command(name = "show", description = "Show a group's hosts and mappings.")
     void show(
             @Mixin Connection connection,
             @Parameters(paramLabel = "GROUP", description = "Its name.") String group) {
-        JsonNode json = connection.client().get(PATH + ClusterClient.segment(group));
-        connection.print(
-                json,
-                () -> HostGroupText.group(ClusterClient.convert(json, Schemas.HostGroup.class)));
+        connection.print(Api.showHostGroup(group), HostGroupText::group);
     }
 
     @Command(
@@ -61,8 +48,8 @@ public final class HostGroupCommand {
             @Parameters(paramLabel = "GROUP", description = "The group.") String group,
             @Parameters(paramLabel = "HOST", description = "The host's initiator name.")
                     String host) {
-        JsonNode json = connection.client().change("PUT", member(group, host), null);
-        connection.print(json, () -> host + " is in host group " + group + "\n");
+        connection.print(
+                Api.joinHostGroup(group, host), host + " is in host group " + group + "\n");
     }
 
     @Command(
@@ -78,10 +65,8 @@ public final class HostGroupCommand {
                 connection,
                 new Confirmation.Action(
                         "take from host " + host + " what it sees by group " + group, false),
-                "DELETE",
-                member(group, host),
-                null,
-                _ -> host + " is not in host group " + group + " any more\n");
+                Api.leaveHostGroup(group, host),
+                host + " is not in host group " + group + " any more\n");
     }
 
     @Command(
@@ -94,13 +79,7 @@ public final class HostGroupCommand {
         confirmation.change(
                 connection,
                 new Confirmation.Action("forget host group " + group, false),
-                "DELETE",
-                PATH + ClusterClient.segment(group),
-                null,
-                _ -> "host group " + group + " deleted\n");
-    }
-
-    private static String member(String group, String host) {
-        return PATH + ClusterClient.segment(group) + "/hosts/" + ClusterClient.segment(host);
+                Api.deleteHostGroup(group),
+                "host group " + group + " deleted\n");
     }
 }

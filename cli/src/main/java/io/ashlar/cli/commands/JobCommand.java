@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.text.JobText;
 import io.ashlar.cli.text.Table;
@@ -11,7 +11,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar job}. */
 @Command(name = "job", description = "List, show, pause, resume and cancel long-running jobs.")
@@ -20,9 +19,7 @@ public final class JobCommand {
     void list(
             @Mixin Connection connection,
             @Option(names = "--all", description = "Include jobs that have ended.") boolean all) {
-        JsonNode json = connection.client().get("/v1/jobs");
-        connection.print(
-                json, () -> list(List.of(ClusterClient.convert(json, Schemas.Job[].class)), all));
+        connection.print(Api.listJobs(), jobs -> list(jobs, all));
     }
 
     private static String list(List<Schemas.Job> jobs, boolean all) {
@@ -38,22 +35,21 @@ public final class JobCommand {
     void show(
             @Mixin Connection connection,
             @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
-        JsonNode json = connection.client().get("/v1/jobs/" + job);
-        connection.print(json, () -> one(ClusterClient.convert(json, Schemas.Job.class)));
+        connection.print(Api.showJob(job), JobCommand::one);
     }
 
     @Command(name = "pause", description = "Pause a job; copies in progress complete.")
     void pause(
             @Mixin Connection connection,
             @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
-        change(connection, job, "pause");
+        connection.print(Api.pauseJob(job), JobCommand::one);
     }
 
     @Command(name = "resume", description = "Resume a paused job.")
     void resume(
             @Mixin Connection connection,
             @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
-        change(connection, job, "resume");
+        connection.print(Api.resumeJob(job), JobCommand::one);
     }
 
     @Command(
@@ -65,29 +61,21 @@ public final class JobCommand {
     void cancel(
             @Mixin Connection connection,
             @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
-        change(connection, job, "cancel");
-    }
-
-    private static void change(Connection connection, long job, String change) {
-        JsonNode json = connection.client().change("POST", "/v1/jobs/" + job + "/" + change, null);
-        connection.print(json, () -> one(ClusterClient.convert(json, Schemas.Job.class)));
+        connection.print(Api.cancelJob(job), JobCommand::one);
     }
 
     /** Starts a job, and prints it. */
     public static void start(Connection connection, Schemas.StartJob request) {
-        JsonNode json = connection.client().change("POST", "/v1/jobs", request);
         connection.print(
-                json,
-                () -> {
-                    Schemas.Job job = ClusterClient.convert(json, Schemas.Job.class);
-                    return "job "
-                            + job.id()
-                            + " started: "
-                            + JobText.what(job)
-                            + "; 'ashlar job show "
-                            + job.id()
-                            + "' shows its progress\n";
-                });
+                Api.startJob(request),
+                job ->
+                        "job "
+                                + job.id()
+                                + " started: "
+                                + JobText.what(job)
+                                + "; 'ashlar job show "
+                                + job.id()
+                                + "' shows its progress\n");
     }
 
     static String table(List<Schemas.Job> jobs) {

@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.setup.FileOwners;
@@ -22,14 +22,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar key}. */
 @Command(
         name = "key",
         description = "Create, list and rotate the cluster keys, on which all encryption depends.")
 public final class KeyCommand {
-    private static final String PATH = "/v1/keys";
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -77,9 +75,7 @@ public final class KeyCommand {
                 "An old key that encrypts nothing can be removed from the key files."
             })
     void list(@Mixin Connection connection) {
-        JsonNode json = connection.client().get(PATH);
-        connection.print(
-                json, () -> keys(List.of(ClusterClient.convert(json, Schemas.Key[].class))));
+        connection.print(Api.listKeys(), KeyCommand::keys);
     }
 
     private static String keys(List<Schemas.Key> keys) {
@@ -118,18 +114,15 @@ public final class KeyCommand {
                         + " delete the old ones."
             })
     void rotate(@Mixin Connection connection) {
-        JsonNode json = connection.client().change("POST", PATH + "/rotate", null);
         connection.print(
-                json,
-                () -> {
-                    var done = ClusterClient.convert(json, Schemas.KeysRotated.class);
-                    return "everything is encrypted with key "
-                            + done.key()
-                            + "; re-encrypted "
-                            + done.volumes()
-                            + " volumes' keys and "
-                            + done.hosts()
-                            + " hosts' secrets\n";
-                });
+                Api.rotateKeys(),
+                done ->
+                        "everything is encrypted with key "
+                                + done.key()
+                                + "; re-encrypted "
+                                + done.volumes()
+                                + " volumes' keys and "
+                                + done.hosts()
+                                + " hosts' secrets\n");
     }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
 import java.util.List;
 import java.util.SortedMap;
@@ -46,16 +45,8 @@ final class LabelOptions {
         return changes;
     }
 
-    /** The query parameter that filters a list; empty if there are no labels. */
-    static String filter(@Nullable List<String> labels) {
-        return labels == null || labels.isEmpty()
-                ? ""
-                : "label=" + ClusterClient.segment(String.join(",", labels));
-    }
-
-    /** Joins the parameters that are not empty. */
-    static String query(String... parameters) {
-        List<String> given = List.of(parameters).stream().filter(each -> !each.isEmpty()).toList();
-        return given.isEmpty() ? "" : "?" + String.join("&", given);
+    /** The query parameter that filters a list; null if there are no labels. */
+    static @Nullable String filter(@Nullable List<String> labels) {
+        return labels == null || labels.isEmpty() ? null : String.join(",", labels);
     }
 }

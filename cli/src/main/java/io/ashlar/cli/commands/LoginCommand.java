@@ -1,6 +1,6 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.Schemas;
+import io.ashlar.api.Api;
 import io.ashlar.cli.access.DeviceSignIn;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Credentials;
@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -83,12 +82,11 @@ public final class LoginCommand implements Runnable {
                         ? DeviceSignIn.run(client(trust, ""), project, spec.commandLine().getOut())
                         : token();
         ClusterClient client = client(trust, token);
-        Schemas.Node[] nodes = client.get("/v1/nodes", Schemas.Node[].class);
+        var nodes = client.call(Api.listNodes());
         String urls =
                 Stream.concat(
                                 client.nodes().stream().map(URI::toString),
-                                Arrays.stream(nodes)
-                                        .map(node -> "https://" + node.addresses().api()))
+                                nodes.stream().map(node -> "https://" + node.addresses().api()))
                         .distinct()
                         .collect(Collectors.joining(","));
         Path file = Login.file();

@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
@@ -17,7 +17,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar node}. */
 @Command(
@@ -53,25 +52,19 @@ public final class NodeCommand {
                 new Schemas.CreateJoinToken(
                         TokenCommand.seconds(connection, expires),
                         isForWitness ? Boolean.TRUE : null);
-        JsonNode json = connection.client().change("POST", TokenCommand.JOIN_PATH, wanted);
-        connection.print(json, () -> json.path("secret").asString() + "\n");
+        connection.print(Api.createJoinToken(wanted), token -> token.secret() + "\n");
     }
 
     @Command(name = "list", description = "List the nodes.")
     void list(@Mixin Connection connection) {
-        JsonNode json = connection.client().get("/v1/nodes");
-        connection.print(
-                json,
-                () -> StatusText.nodes(List.of(ClusterClient.convert(json, Schemas.Node[].class))));
+        connection.print(Api.listNodes(), StatusText::nodes);
     }
 
     @Command(name = "show", description = "Show one node.")
     void show(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
-        JsonNode json = connection.client().get("/v1/nodes/" + node);
-        connection.print(
-                json, () -> StatusText.node(ClusterClient.convert(json, Schemas.Node.class)));
+        connection.print(Api.showNode(node), StatusText::node);
     }
 
     @Command(
@@ -86,9 +79,9 @@ public final class NodeCommand {
             @Parameters(paramLabel = "NODE", arity = "1..*", description = "Their ids.")
                     List<Integer> nodes) {
         String ids = nodes.stream().map(String::valueOf).collect(Collectors.joining(","));
-        JsonNode json = connection.client().get("/v1/ok-to-stop?nodes=" + ids);
-        connection.print(json, () -> verdict(ClusterClient.convert(json, Schemas.StopCheck.class)));
-        return json.path("ok").asBoolean(false) ? CliException.EXIT_OK : CliException.EXIT_FAILED;
+        var reply = connection.send(Api.checkStop(ids));
+        connection.print(reply, NodeCommand::verdict);
+        return reply.value().ok() ? CliException.EXIT_OK : CliException.EXIT_FAILED;
     }
 
     private static String verdict(Schemas.StopCheck check) {
@@ -145,22 +138,15 @@ public final class NodeCommand {
             @Parameters(paramLabel = "OLD", description = "Id of the node to replace.") int node,
             @Parameters(paramLabel = "NEW", description = "Id of the replacement node.")
                     int successor) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "POST",
-                                "/v1/nodes/" + node + "/replace",
-                                new Schemas.ReplaceNode(successor));
         connection.print(
-                json,
-                () ->
+                Api.replaceNode(node, new Schemas.ReplaceNode(successor)),
+                result ->
                         "node "
                                 + node
                                 + " drains, and node "
                                 + successor
                                 + " takes its place\n"
-                                + StatusText.left(ClusterClient.convert(json, Schemas.Node.class)));
+                                + StatusText.left(result));
     }
 
     @Command(
@@ -197,18 +183,14 @@ public final class NodeCommand {
         if (weight == null && failureDomain == null && site == null) {
             throw connection.usage("give --weight, --failure-domain or --site");
         }
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                "/v1/nodes/" + node + "/settings",
-                                new Schemas.NodeSettings(
-                                        weight == null ? null : weight(connection, weight),
-                                        failureDomain,
-                                        site));
         connection.print(
-                json, () -> StatusText.node(ClusterClient.convert(json, Schemas.Node.class)));
+                Api.setNode(
+                        node,
+                        new Schemas.NodeSettings(
+                                weight == null ? null : weight(connection, weight),
+                                failureDomain,
+                                site)),
+                StatusText::node);
     }
 
     private static int weight(Connection connection, String text) {
@@ -230,22 +212,9 @@ public final class NodeCommand {
     }
 
     private static void setState(Connection connection, int node, String state, String said) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                "/v1/nodes/" + node + "/state",
-                                new Schemas.NodeState(state));
         connection.print(
-                json,
-                () ->
-                        "node "
-                                + node
-                                + " "
-                                + said
-                                + "\n"
-                                + StatusText.left(ClusterClient.convert(json, Schemas.Node.class)));
+                Api.setNodeState(node, new Schemas.NodeState(state)),
+                result -> "node " + node + " " + said + "\n" + StatusText.left(result));
     }
 
     @Command(
@@ -274,9 +243,7 @@ public final class NodeCommand {
                 new Confirmation.Action(
                         "forget node " + node + (acceptsDataLoss ? " and its fragments" : ""),
                         acceptsDataLoss),
-                "DELETE",
-                "/v1/nodes/" + node + (acceptsDataLoss ? "?acceptDataLoss=true" : ""),
-                null,
-                _ -> "node " + node + " removed\n");
+                Api.removeNode(node, acceptsDataLoss),
+                "node " + node + " removed\n");
     }
 }

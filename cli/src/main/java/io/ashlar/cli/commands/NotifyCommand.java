@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.SecretFile;
@@ -16,12 +16,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar notify}. */
 @Command(name = "notify", description = "Send changes in health to e-mail addresses and webhooks.")
 public final class NotifyCommand {
-    private static final String PATH = "/v1/channels";
 
     /** The kinds of webhooks other than JSON. */
     static final class Kind {
@@ -132,33 +130,24 @@ public final class NotifyCommand {
                         oauth.secretFile == null ? null : SecretFile.text(oauth.secretFile),
                         oauth.scope);
         connection.print(
-                connection.client().change("PUT", path(name), request),
-                () ->
-                        "channel "
-                                + name
-                                + " is set; try it with 'ashlar notify test "
-                                + name
-                                + "'\n");
+                Api.setChannel(name, request),
+                "channel " + name + " is set; try it with 'ashlar notify test " + name + "'\n");
     }
 
     @Command(name = "test", description = "Send a test message.")
     void test(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The channel.") String name) {
-        connection.print(
-                connection.client().change("POST", path(name) + "/test", null),
-                () -> "the server has accepted the message\n");
+        connection.print(Api.testChannel(name), "the server has accepted the message\n");
     }
 
     @Command(name = "list", description = "List the channels.")
     void list(@Mixin Connection connection) {
-        JsonNode json = connection.client().get(PATH);
         connection.print(
-                json,
-                () -> {
+                Api.listChannels(),
+                channels -> {
                     Table table = new Table("CHANNEL", "DESTINATION", "LAST ERROR");
-                    for (Schemas.Channel channel :
-                            ClusterClient.convert(json, Schemas.Channel[].class)) {
+                    for (Schemas.Channel channel : channels) {
                         table.row(
                                 channel.name(),
                                 channel.summary(),
@@ -176,13 +165,7 @@ public final class NotifyCommand {
         confirmation.change(
                 connection,
                 new Confirmation.Action("remove channel " + name, false),
-                "DELETE",
-                path(name),
-                null,
-                _ -> "channel " + name + " removed\n");
-    }
-
-    private static String path(String name) {
-        return PATH + "/" + ClusterClient.segment(name);
+                Api.deleteChannel(name),
+                "channel " + name + " removed\n");
     }
 }

@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
@@ -10,7 +10,6 @@ import io.ashlar.cli.text.VolumeText;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar pool}. */
 @Command(name = "pool", description = "Create, show, change and delete pools of placement groups.")
 public final class PoolCommand {
-    private static final String PATH = "/v1/pools";
     private static final String IN_SYNC_MIN =
             "Minimum number of in-sync replicas to accept writes; default: one less than --replicas, and at least 1; in two sites, half.";
     private static final String SITES =
@@ -68,8 +65,7 @@ public final class PoolCommand {
         var request =
                 new Schemas.CreatePool(
                         name, groups, replicas, inSyncMin, compression, sites(sites), deviceClass);
-        JsonNode made = connection.client().change("POST", PATH, request);
-        connection.print(made, () -> "pool " + name + " created\n");
+        connection.print(Api.createPool(request), "pool " + name + " created\n");
     }
 
     @Command(
@@ -139,32 +135,17 @@ public final class PoolCommand {
             throw CliException.usage(
                     "nothing to change; give --compression, --replicas, --in-sync-min, --groups, --code, --cold-after, --sites, --class or --fragment-class");
         }
-        String path = PATH + "/" + ClusterClient.segment(name);
-        int present = replicas == null ? 0 : connection.client().get(path).path("replicas").asInt();
+        int present = replicas == null ? 0 : connection.call(Api.showPool(name)).replicas();
         boolean deletes = replicas != null && replicas < present;
-        Function<JsonNode, String> text =
-                json -> StatusText.pools(List.of(ClusterClient.convert(json, Schemas.Pool.class)));
-        if (deletes || confirmation.isDryRun()) {
-            String what =
-                    deletes
-                            ? "reduce pool "
-                                    + name
-                                    + " from "
-                                    + present
-                                    + " replicas to "
-                                    + replicas
-                            : "change pool " + name;
-            confirmation.change(
-                    connection,
-                    new Confirmation.Action(what, deletes),
-                    "PUT",
-                    path + "/settings",
-                    settings,
-                    text);
-        } else {
-            JsonNode json = connection.client().change("PUT", path + "/settings", settings);
-            connection.print(json, () -> text.apply(json));
-        }
+        String what =
+                deletes
+                        ? "reduce pool " + name + " from " + present + " replicas to " + replicas
+                        : "change pool " + name;
+        confirmation.change(
+                connection,
+                new Confirmation.Action(what, deletes).askingIf(deletes),
+                Api.setPool(name, settings),
+                pool -> StatusText.pools(List.of(pool)));
     }
 
     @Command(
@@ -181,10 +162,8 @@ public final class PoolCommand {
         confirmation.change(
                 connection,
                 new Confirmation.Action("delete pool " + name, true),
-                "DELETE",
-                PATH + "/" + ClusterClient.segment(name),
-                null,
-                _ -> "pool " + name + " deleted\n");
+                Api.deletePool(name),
+                "pool " + name + " deleted\n");
     }
 
     @Command(
@@ -198,7 +177,8 @@ public final class PoolCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The pool.") String name,
             @Mixin QosOptions limits) {
-        limits.change(connection, PATH + "/" + ClusterClient.segment(name), "pool " + name);
+        limits.change(
+                connection, "pool " + name, Api.freePool(name), qos -> Api.limitPool(name, qos));
     }
 
     @Command(
@@ -229,33 +209,21 @@ public final class PoolCommand {
             throw connection.usage(
                     "'" + target + "' is not a latency target; write for example 3ms, or off");
         }
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                PATH + "/" + ClusterClient.segment(name) + "/latency",
-                                new Schemas.LatencyTarget(micros));
-        String result = VolumeText.latencyTarget(micros);
-        connection.print(json, () -> "pool " + name + " has " + result + "\n");
+        connection.print(
+                Api.setPoolLatency(name, new Schemas.LatencyTarget(micros)),
+                "pool " + name + " has " + VolumeText.latencyTarget(micros) + "\n");
     }
 
     @Command(name = "list", description = "List the pools.")
     void list(@Mixin Connection connection) {
-        JsonNode json = connection.client().get(PATH);
-        connection.print(
-                json,
-                () -> StatusText.pools(List.of(ClusterClient.convert(json, Schemas.Pool[].class))));
+        connection.print(Api.listPools(), StatusText::pools);
     }
 
     @Command(name = "show", description = "Show one pool.")
     void show(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "Its name.") String name) {
-        JsonNode json = connection.client().get(PATH + "/" + ClusterClient.segment(name));
-        connection.print(
-                json,
-                () -> StatusText.pools(List.of(ClusterClient.convert(json, Schemas.Pool.class))));
+        connection.print(Api.showPool(name), pool -> StatusText.pools(List.of(pool)));
     }
 
     private static @Nullable List<String> sites(@Nullable String text) {

@@ -1,12 +1,13 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
+import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,6 @@ import tools.jackson.databind.node.MissingNode;
             "Other tokens name a project's volumes, host groups and schedules as PROJECT:NAME. 'ashlar token create --project' makes a token that sees only the project."
         })
 public final class ProjectCommand {
-    private static final String PATH = "/v1/projects";
     private static final String UNLIMITED = "unlimited";
 
     /** The quota options. */
@@ -120,22 +120,19 @@ public final class ProjectCommand {
         var request =
                 new Schemas.CreateProject(
                         project, quotas.over(MissingNode.getInstance(), connection));
-        connection.print(
-                connection.client().change("POST", PATH, request),
-                () -> "project " + project + " created\n");
+        connection.print(Api.createProject(request), "project " + project + " created\n");
     }
 
     @Command(name = "list", description = "List the projects with their usage and quotas.")
     void list(@Mixin Connection connection) {
-        JsonNode json = connection.client().get(PATH);
-        connection.print(json, () -> table(ClusterClient.convert(json, Schemas.Project[].class)));
+        connection.print(Api.listProjects(), ProjectCommand::table);
     }
 
     @Command(name = "show", description = "Show a project's usage and quotas.")
     void show(
             @Mixin Connection connection,
             @Parameters(paramLabel = "PROJECT", description = "Its name.") String project) {
-        print(connection, connection.client().get(path(project)));
+        connection.print(Api.showProject(project), shown -> table(List.of(shown)));
     }
 
     @Command(
@@ -150,11 +147,10 @@ public final class ProjectCommand {
             throw connection.usage(
                     "give --capacity, --volumes, --snapshots, --snapshot-capacity, --lock-max or --hosts");
         }
-        ClusterClient client = connection.client();
-        JsonNode present = client.get(path(project)).path("quotas");
-        print(
-                connection,
-                client.change("PUT", path(project) + "/quotas", quotas.over(present, connection)));
+        JsonNode present = connection.send(Api.showProject(project)).json().path("quotas");
+        connection.print(
+                Api.setQuotas(project, quotas.over(present, connection)),
+                changed -> table(List.of(changed)));
     }
 
     @Command(
@@ -165,8 +161,8 @@ public final class ProjectCommand {
             @Parameters(paramLabel = "PROJECT", description = "The project.") String project,
             @Parameters(paramLabel = "HOST", description = "The host's initiator name.")
                     String host) {
-        JsonNode json = connection.client().change("PUT", member(project, host), null);
-        connection.print(json, () -> host + " is in project " + project + "\n");
+        connection.print(
+                Api.addHostToProject(project, host), host + " is in project " + project + "\n");
     }
 
     @Command(
@@ -177,8 +173,9 @@ public final class ProjectCommand {
             @Parameters(paramLabel = "PROJECT", description = "The project.") String project,
             @Parameters(paramLabel = "HOST", description = "The host's initiator name.")
                     String host) {
-        JsonNode json = connection.client().change("DELETE", member(project, host), null);
-        connection.print(json, () -> host + " is not in project " + project + "\n");
+        connection.print(
+                Api.removeHostFromProject(project, host),
+                host + " is not in project " + project + "\n");
     }
 
     @Command(name = "delete", description = "Delete a project that has nothing in it.")
@@ -189,26 +186,11 @@ public final class ProjectCommand {
         confirmation.change(
                 connection,
                 new Confirmation.Action("delete project " + project, false),
-                "DELETE",
-                path(project),
-                null,
-                _ -> "project " + project + " deleted\n");
+                Api.deleteProject(project),
+                "project " + project + " deleted\n");
     }
 
-    private static String path(String project) {
-        return PATH + "/" + ClusterClient.segment(project);
-    }
-
-    private static String member(String project, String host) {
-        return path(project) + "/hosts/" + ClusterClient.segment(host);
-    }
-
-    private static void print(Connection connection, JsonNode project) {
-        connection.print(
-                project, () -> table(ClusterClient.convert(project, Schemas.Project.class)));
-    }
-
-    private static String table(Schemas.Project... projects) {
+    private static String table(List<Schemas.Project> projects) {
         Table table =
                 new Table(
                         "PROJECT",

@@ -1,12 +1,12 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.text.VolumeText;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
 
 /** The QoS options of a volume or pool, and the request that applies them. */
 public final class QosOptions {
@@ -30,10 +30,14 @@ public final class QosOptions {
     private boolean isNone;
 
     /**
-     * @param path the API path of the volume or pool
-     * @param name for messages
+     * @param name of the volume or pool, for messages
+     * @param free removes its limits
      */
-    void change(Connection connection, String path, String name) {
+    void change(
+            Connection connection,
+            String name,
+            Call<?> free,
+            Function<Schemas.Qos, Call<Schemas.Qos>> limit) {
         boolean isLimit = iops != null || bandwidth != null;
         if (isNone ? isLimit || burst != null : !isLimit) {
             throw connection.usage("give --iops, --bandwidth or both, or --none alone");
@@ -43,8 +47,7 @@ public final class QosOptions {
                     "--iops " + iops + " would block all I/O; --none removes the limits");
         }
         if (isNone) {
-            JsonNode json = connection.client().change("DELETE", path + "/qos", null);
-            connection.print(json, () -> name + " has no limits\n");
+            connection.print(free, name + " has no limits\n");
             return;
         }
         Schemas.Qos wanted =
@@ -52,13 +55,7 @@ public final class QosOptions {
                         iops,
                         connection.bytes(bandwidth),
                         burst == null ? null : connection.seconds(burst));
-        JsonNode json = connection.client().change("PUT", path + "/qos", wanted);
         connection.print(
-                json,
-                () ->
-                        name
-                                + " is limited to "
-                                + VolumeText.qos(ClusterClient.convert(json, Schemas.Qos.class))
-                                + "\n");
+                limit.apply(wanted), qos -> name + " is limited to " + VolumeText.qos(qos) + "\n");
     }
 }

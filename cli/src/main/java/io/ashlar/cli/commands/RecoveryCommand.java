@@ -1,5 +1,6 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
@@ -25,7 +26,6 @@ import tools.jackson.databind.JsonNode;
         description = "Back up the control state, and recover from a lost majority of the voters.",
         subcommands = {SurveyCommand.class, RecoveryStartCommand.class})
 public final class RecoveryCommand {
-    private static final String PATH = "/v1/recovery";
 
     @Command(
             name = "backup",
@@ -42,7 +42,7 @@ public final class RecoveryCommand {
         }
         JsonNode json;
         try {
-            json = StateDownload.write(connection.client(), PATH + "/backup", file);
+            json = StateDownload.write(connection.client(), file);
         } catch (IOException e) {
             throw CliException.failed(
                     file + " cannot be written (" + Reason.of(e) + "); name another file");
@@ -58,8 +58,7 @@ public final class RecoveryCommand {
 
     @Command(name = "show", description = "Show the last recovery, and the volumes that it holds.")
     void show(@Mixin Connection connection) {
-        JsonNode json = connection.client().get(PATH);
-        connection.print(json, () -> text(json));
+        connection.print(Api.showRecovery(), RecoveryCommand::text);
     }
 
     @Command(
@@ -76,14 +75,9 @@ public final class RecoveryCommand {
         if (all == (volumes != null)) {
             throw connection.usage("name the volumes, or give --all");
         }
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "POST",
-                                PATH + "/release",
-                                new Schemas.ReleaseVolumes(volumes, all));
-        connection.print(json, () -> text(json));
+        connection.print(
+                Api.releaseVolumes(new Schemas.ReleaseVolumes(volumes, all)),
+                RecoveryCommand::text);
     }
 
     @Command(
@@ -97,14 +91,11 @@ public final class RecoveryCommand {
                 connection,
                 new Confirmation.Action(
                         "delete all chunks that belong to no volume or snapshot", true),
-                "POST",
-                PATH + "/finish",
-                null,
+                Api.finishRecovery(),
                 RecoveryCommand::text);
     }
 
-    private static String text(JsonNode json) {
-        var status = ClusterClient.convert(json, Schemas.RecoveryStatus.class);
+    private static String text(Schemas.RecoveryStatus status) {
         if (status.recovered() == null) {
             return "the cluster has never been recovered\n";
         }

@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import java.time.Instant;
@@ -72,21 +72,17 @@ final class RewindCommand implements Callable<Integer> {
                                 + time
                                 + ", even if hosts are using it",
                         true),
-                "POST",
-                "/v1/volumes/" + ClusterClient.segment(name) + "/rewind",
-                new Schemas.Rewind(time.toString()),
-                json -> {
-                    Schemas.Rewound done = ClusterClient.convert(json, Schemas.Rewound.class);
-                    return "volume "
-                            + name
-                            + " shows "
-                            + done.snapshot()
-                            + " of "
-                            + done.created()
-                            + " again; snapshot "
-                            + done.kept()
-                            + " keeps what it showed\n";
-                });
+                Api.rewind(name, new Schemas.Rewind(time.toString())),
+                done ->
+                        "volume "
+                                + name
+                                + " shows "
+                                + done.snapshot()
+                                + " of "
+                                + done.created()
+                                + " again; snapshot "
+                                + done.kept()
+                                + " keeps what it showed\n");
         return 0;
     }
 

@@ -1,7 +1,8 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
+import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.TimeSpan;
@@ -13,7 +14,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar snapshot schedule}. */
 @Command(
@@ -24,7 +24,6 @@ import tools.jackson.databind.JsonNode;
                     + " or protect a snapshot to keep it longer."
         })
 final class ScheduleCommand {
-    private static final String PATH = "/v1/schedules";
 
     @Command(
             name = "set",
@@ -72,7 +71,6 @@ final class ScheduleCommand {
                             description =
                                     "Lock each snapshot for this long, for example 14d; 0 for no lock. Default: as before.")
                     @Nullable String lock) {
-        String path = PATH + "/" + ClusterClient.segment(name);
         Schemas.SetSchedule wanted =
                 new Schemas.SetSchedule(
                         volumes,
@@ -82,22 +80,16 @@ final class ScheduleCommand {
                                 : TimeSpan.secondsOfDay(at).orElseGet(() -> connection.seconds(at)),
                         keep,
                         connection.optionalSeconds(lock));
+        var call = Api.setSchedule(name, wanted);
         Losses losses =
-                confirmation.showsAction()
-                        ? Losses.of(connection, name, path, wanted)
-                        : Losses.NONE;
-        if (losses.equals(Losses.NONE) && !confirmation.isDryRun()) {
-            JsonNode json = connection.client().change("PUT", path, wanted);
-            connection.print(json, () -> done(name, json));
-            return;
-        }
+                confirmation.showsAction() ? Losses.of(connection, name, call) : Losses.NONE;
+        var action =
+                new Confirmation.Action("set schedule " + name + losses, losses.snapshots() > 0);
         confirmation.change(
                 connection,
-                new Confirmation.Action("set schedule " + name + losses, losses.snapshots() > 0),
-                "PUT",
-                path,
-                wanted,
-                json -> done(name, json));
+                action.askingIf(!losses.equals(Losses.NONE)),
+                call,
+                set -> "schedule " + name + " takes its next snapshot at " + set.next() + "\n");
     }
 
     /**
@@ -109,14 +101,10 @@ final class ScheduleCommand {
     private record Losses(List<String> volumes, int snapshots) {
         static final Losses NONE = new Losses(List.of(), 0);
 
-        static Losses of(
-                Connection connection, String name, String path, Schemas.SetSchedule wanted) {
-            JsonNode all = connection.client().get(PATH);
-            for (Schemas.Schedule before : ClusterClient.convert(all, Schemas.Schedule[].class)) {
+        static Losses of(Connection connection, String name, Call<Schemas.Schedule> change) {
+            for (Schemas.Schedule before : connection.call(Api.listSchedules())) {
                 if (before.name().equals(name)) {
-                    JsonNode tried =
-                            connection.client().change("PUT", path + "?dryRun=true", wanted);
-                    Schemas.Schedule after = ClusterClient.convert(tried, Schemas.Schedule.class);
+                    Schemas.Schedule after = connection.call(change.dryRun());
                     List<String> left = new ArrayList<>(before.volumes());
                     left.removeAll(after.volumes());
                     return new Losses(left, Math.max(0, surplus(after) - surplus(before)));
@@ -142,22 +130,9 @@ final class ScheduleCommand {
         }
     }
 
-    private static String done(String name, JsonNode json) {
-        return "schedule "
-                + name
-                + " takes its next snapshot at "
-                + ClusterClient.convert(json, Schemas.Schedule.class).next()
-                + "\n";
-    }
-
     @Command(name = "list", description = "List the schedules, and when each is next due.")
     void list(@Mixin Connection connection) {
-        JsonNode json = connection.client().get(PATH);
-        connection.print(
-                json,
-                () ->
-                        VolumeText.schedules(
-                                List.of(ClusterClient.convert(json, Schemas.Schedule[].class))));
+        connection.print(Api.listSchedules(), VolumeText::schedules);
     }
 
     @Command(name = "delete", description = "Delete a schedule; its snapshots are kept.")
@@ -168,9 +143,7 @@ final class ScheduleCommand {
         confirmation.change(
                 connection,
                 new Confirmation.Action("delete schedule " + name, false),
-                "DELETE",
-                PATH + "/" + ClusterClient.segment(name),
-                null,
-                _ -> "schedule " + name + " deleted; its snapshots stay\n");
+                Api.deleteSchedule(name),
+                "schedule " + name + " deleted; its snapshots stay\n");
     }
 }

@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
@@ -11,7 +11,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar scrub}. */
 @Command(name = "scrub", description = "Compare the replicas of all data, and repair corruption.")
@@ -47,14 +46,9 @@ public final class ScrubCommand {
             @Mixin Connection connection,
             @Option(names = "--groups", description = "Also show each placement group.")
                     boolean groups) {
-        JsonNode json = connection.client().get("/v1/scrub");
         connection.print(
-                json,
-                () -> {
-                    Schemas.ScrubState state =
-                            ClusterClient.convert(json, Schemas.ScrubState.class);
-                    return groups ? text(state) + "\n" + groups(state) : text(state);
-                });
+                Api.showScrubs(),
+                state -> groups ? text(state) + "\n" + groups(state) : text(state));
     }
 
     private static String groups(Schemas.ScrubState state) {

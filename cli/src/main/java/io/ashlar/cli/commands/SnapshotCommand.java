@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.RetryingClient;
@@ -18,7 +18,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code ashlar snapshot}. */
@@ -30,7 +29,6 @@ import tools.jackson.databind.node.ObjectNode;
             "A snapshot uses no space until hosts overwrite its data."
         })
 public final class SnapshotCommand {
-    private static final String PATH = "/v1/snapshots";
     private static final String LABEL = "VOLUME@SNAPSHOT";
 
     @Command(
@@ -52,19 +50,11 @@ public final class SnapshotCommand {
             @Parameters(index = "1", paramLabel = "NAME", description = "The snapshot's name.")
                     String name,
             @Mixin LabelOptions labels) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "POST",
-                                PATH,
-                                new Schemas.CreateSnapshot(
-                                        volumes,
-                                        name,
-                                        labels.labels(connection),
-                                        labels.existOk()));
         connection.print(
-                json, () -> "snapshot " + name + " of " + String.join(", ", volumes) + " taken\n");
+                Api.createSnapshot(
+                        new Schemas.CreateSnapshot(
+                                volumes, name, labels.labels(connection), labels.existOk())),
+                "snapshot " + name + " of " + String.join(", ", volumes) + " taken\n");
     }
 
     @Command(name = "list", description = "List the snapshots of all volumes, or of one.")
@@ -86,17 +76,10 @@ public final class SnapshotCommand {
                             paramLabel = "UUID",
                             description = "List only the snapshot with this id.")
                     @Nullable UUID id) {
-        String filter =
-                LabelOptions.query(
-                        volume == null ? "" : "volume=" + ClusterClient.segment(volume),
-                        id == null ? "" : "id=" + id,
-                        LabelOptions.filter(labels));
-        JsonNode json = connection.client().get(PATH + filter);
         connection.print(
-                json,
-                () ->
-                        VolumeText.snapshots(
-                                List.of(ClusterClient.convert(json, Schemas.Snapshot[].class))));
+                Api.listSnapshots(
+                        volume, LabelOptions.filter(labels), null, Objects.toString(id, null)),
+                VolumeText::snapshots);
     }
 
     @Command(
@@ -113,15 +96,16 @@ public final class SnapshotCommand {
                             names = "--space",
                             description = "Compute its unique space, however long that takes.")
                     boolean space) {
-        JsonNode json = connection.client().get(which.path());
-        if (json instanceof ObjectNode snapshot) {
-            snapshot.put("ownBytes", SpaceSum.of(connection.client(), which.path(), space));
+        var reply = connection.send(which.show());
+        if (reply.json() instanceof ObjectNode snapshot) {
+            snapshot.put(
+                    "ownBytes",
+                    SpaceSum.of(
+                            connection.client(),
+                            at -> Api.showOwnSpace(which.volume(), which.name(), at),
+                            space));
         }
-        connection.print(
-                json,
-                () ->
-                        VolumeText.snapshots(
-                                List.of(ClusterClient.convert(json, Schemas.Snapshot.class))));
+        connection.print(reply, snapshot -> VolumeText.snapshots(List.of(snapshot)));
     }
 
     @Command(
@@ -179,13 +163,13 @@ public final class SnapshotCommand {
             @Option(names = "--remove", paramLabel = "KEY", description = "Label to remove.")
                     @Nullable List<String> removed) {
         var request = new Schemas.LabelVolume(LabelOptions.changes(connection, labels, removed));
-        JsonNode json = connection.client().change("PATCH", which.path() + "/labels", request);
-        Map<String, String> now =
-                Objects.requireNonNullElse(
-                        ClusterClient.convert(json, Schemas.Snapshot.class).labels(), Map.of());
         connection.print(
-                json,
-                () -> "snapshot " + which + " has the labels " + VolumeText.labels(now) + "\n");
+                Api.labelSnapshot(which.volume(), which.name(), request),
+                snapshot -> {
+                    Map<String, String> now =
+                            Objects.requireNonNullElse(snapshot.labels(), Map.of());
+                    return "snapshot " + which + " has the labels " + VolumeText.labels(now) + "\n";
+                });
     }
 
     @Command(name = "protect", description = "Protect a snapshot from deletion.")
@@ -219,21 +203,13 @@ public final class SnapshotCommand {
             throw connection.usage("give either --for or --until");
         }
         String end = until == null || until.contains("T") ? until : until + "T23:59:59Z";
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                which.path() + "/lock",
-                                new Schemas.LockSnapshot(connection.optionalSeconds(span), end));
         connection.print(
-                json,
-                () ->
-                        "snapshot "
-                                + which
-                                + " is locked until "
-                                + ClusterClient.convert(json, Schemas.Snapshot.class).lockedUntil()
-                                + "\n");
+                Api.lockSnapshot(
+                        which.volume(),
+                        which.name(),
+                        new Schemas.LockSnapshot(connection.optionalSeconds(span), end)),
+                snapshot ->
+                        "snapshot " + which + " is locked until " + snapshot.lockedUntil() + "\n");
     }
 
     @Command(name = "unprotect", description = "Allow a snapshot to be deleted again.")
@@ -245,8 +221,9 @@ public final class SnapshotCommand {
 
     private static void change(
             Connection connection, SnapshotName which, Schemas.ChangeSnapshot body, String done) {
-        JsonNode json = connection.client().change("PATCH", which.path(), body);
-        connection.print(json, () -> "snapshot " + which + " " + done + "\n");
+        connection.print(
+                Api.changeSnapshot(which.volume(), which.name(), body),
+                "snapshot " + which + " " + done + "\n");
     }
 
     @Command(
@@ -267,10 +244,8 @@ public final class SnapshotCommand {
         confirmation.change(
                 connection,
                 new Confirmation.Action("delete snapshot " + which + " permanently", true),
-                "DELETE",
-                which.path() + (defer ? "?defer=true" : ""),
-                null,
-                _ -> "snapshot " + which + " deleted\n");
+                Api.deleteSnapshot(which.volume(), which.name(), defer),
+                "snapshot " + which + " deleted\n");
     }
 
     @Command(
@@ -307,10 +282,11 @@ public final class SnapshotCommand {
                                 + (discard ? " and discard its contents" : "")
                                 + ", even if hosts are using it",
                         true),
-                "POST",
-                which.path() + "/rollback",
-                new Schemas.RollBack(keep, discard ? true : null),
-                json ->
+                Api.rollBack(
+                        which.volume(),
+                        which.name(),
+                        new Schemas.RollBack(keep, discard ? true : null)),
+                snapshot ->
                         "volume "
                                 + which.volume()
                                 + " shows "
@@ -318,9 +294,7 @@ public final class SnapshotCommand {
                                 + (discard
                                         ? " again\n"
                                         : " again; snapshot "
-                                                + ClusterClient.convert(
-                                                                json, Schemas.Snapshot.class)
-                                                        .name()
+                                                + snapshot.name()
                                                 + " keeps what it showed\n"));
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.RetryingClient;
@@ -9,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Sums the pages of a space query. */
@@ -22,18 +23,19 @@ final class SpaceSum {
     /**
      * The sum in bytes; null if it is optional and slow or unavailable.
      *
-     * @param path the API path of the volume or snapshot
+     * @param partFrom the query of the volume or snapshot, from an offset on
      * @param insists whether to wait without a timeout
      */
-    static @Nullable Long of(ClusterClient client, String path, boolean insists) {
+    static @Nullable Long of(
+            ClusterClient client, LongFunction<Call<Schemas.SpacePart>> partFrom, boolean insists) {
         if (insists) {
             RetryingClient retrying = new RetryingClient(client);
-            return sum(path, part -> retrying.get(part, Schemas.SpacePart.class));
+            return sum(offset -> retrying.call(partFrom.apply(offset)));
         }
         var sum = new CompletableFuture<Long>();
         Thread.startVirtualThread(() -> {
             try {
-                sum.complete(sum(path, part -> client.get(part, Schemas.SpacePart.class)));
+                sum.complete(sum(offset -> client.call(partFrom.apply(offset))));
             } catch (CliException e) {
                 sum.completeExceptionally(e);
             }
@@ -48,11 +50,11 @@ final class SpaceSum {
         }
     }
 
-    private static long sum(String path, Function<String, Schemas.SpacePart> ask) {
+    private static long sum(LongFunction<Schemas.SpacePart> ask) {
         long bytes = 0;
         Long next = 0L;
         while (next != null) {
-            Schemas.SpacePart part = ask.apply(path + "/space?offset=" + next);
+            Schemas.SpacePart part = ask.apply(next);
             bytes += part.bytes();
             next = part.next();
         }

@@ -1,5 +1,6 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.files.DurableFile;
@@ -24,12 +25,12 @@ final class StateDownload {
     private StateDownload() {}
 
     /** Returns the response with empty contents: the secrets belong in the file only. */
-    static ObjectNode write(ClusterClient client, String path, Path file) throws IOException {
+    static ObjectNode write(ClusterClient client, Path file) throws IOException {
         // Only its owner can read a temporary file.
         Path response =
                 Files.createTempFile(file.toAbsolutePath().resolveSibling(""), ".draft", "");
         try {
-            client.download(path, response);
+            client.download(Api.exportBackup(), response);
             ObjectNode fields = MAPPER.createObjectNode();
             DurableFile.write(file, out -> split(response, fields, out), DurableFile.PRIVATE);
             return fields;

@@ -1,5 +1,6 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Response;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
@@ -52,7 +53,7 @@ public final class SupportBundleCommand implements Runnable {
     @Override
     public void run() {
         Path file = chooseFile();
-        Response response = connection.client().download("/v1/support-bundle");
+        Response response = connection.client().download(Api.makeSupportBundle());
         write(file, response.body());
 
         ObjectNode result = JsonMapper.shared().createObjectNode();

@@ -1,5 +1,6 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
@@ -14,13 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar token}. */
 @Command(name = "token", description = "Manage the API tokens and join tokens of a secure cluster.")
 public final class TokenCommand {
-    private static final String PATH = "/v1/tokens";
-    static final String JOIN_PATH = "/v1/join-tokens";
 
     enum Role {
         ADMIN,
@@ -63,22 +61,19 @@ public final class TokenCommand {
                         seconds(connection, expires),
                         project);
         ClusterClient client = connection.client();
-        JsonNode json = client.change("POST", PATH, wanted);
         connection.print(
-                json,
-                () -> {
-                    var made = ClusterClient.convert(json, Schemas.NewToken.class);
-                    return """
-                    %s
+                client.send(Api.createToken(wanted)),
+                made ->
+                        """
+                        %s
 
-                    This secret is not shown again. To use it, run this and paste it:
-                      ashlar login %s --ca-fingerprint %s
-                    """
-                            .formatted(
-                                    made.secret(),
-                                    client.nodes().getFirst().getAuthority(),
-                                    made.caFingerprint());
-                });
+                        This secret is not shown again. To use it, run this and paste it:
+                          ashlar login %s --ca-fingerprint %s
+                        """
+                                .formatted(
+                                        made.secret(),
+                                        client.nodes().getFirst().getAuthority(),
+                                        made.caFingerprint()));
     }
 
     static @Nullable Long seconds(Connection connection, @Nullable String expires) {
@@ -94,12 +89,11 @@ public final class TokenCommand {
 
     @Command(name = "list", description = "List the tokens, without their secrets.")
     void list(@Mixin Connection connection) {
-        JsonNode json = connection.client().get(PATH);
         connection.print(
-                json,
-                () -> {
+                Api.listTokens(),
+                tokens -> {
                     Table table = new Table("NAME", "ROLE", "CREATED", "EXPIRES", "CREATED BY");
-                    for (var token : ClusterClient.convert(json, Schemas.Token[].class)) {
+                    for (var token : tokens) {
                         String expires = token.expires() == null ? "never" : token.expires();
                         table.row(
                                 token.name(),
@@ -127,23 +121,18 @@ public final class TokenCommand {
         ClusterClient client = connection.client();
         List<String> created =
                 keepsCreated || !connection.isForPeople() ? List.of() : descendants(client, name);
-        String query = keepsCreated ? "?keepCreated=true" : "";
-        JsonNode json =
-                client.change("DELETE", PATH + "/" + ClusterClient.segment(name) + query, null);
+        String others =
+                created.isEmpty()
+                        ? ""
+                        : "revoked what it created: " + String.join(", ", created) + "\n";
         connection.print(
-                json,
-                () ->
-                        "revoked token %s\n".formatted(name)
-                                + (created.isEmpty()
-                                        ? ""
-                                        : "revoked what it created: %s\n"
-                                                .formatted(String.join(", ", created))));
+                Api.revokeToken(name, keepsCreated), "revoked token " + name + "\n" + others);
     }
 
     /** Asked beforehand, because the caller may be revoking its own token. */
     private static List<String> descendants(ClusterClient client, String name) {
-        String own = client.get("/v1/identity", Schemas.Identity.class).token();
-        var tokens = client.get(PATH, Schemas.Token[].class);
+        String own = client.call(Api.showIdentity()).token();
+        var tokens = client.call(Api.listTokens());
         List<String> tree = new ArrayList<>(List.of(name));
         for (int i = 0; i < tree.size(); i++) {
             for (var token : tokens) {
@@ -161,11 +150,9 @@ public final class TokenCommand {
             name = "list-join",
             description = "List the join tokens from 'ashlar node token' that can still be used.")
     void listJoin(@Mixin Connection connection) {
-        JsonNode json = connection.client().get(JOIN_PATH);
         connection.print(
-                json,
-                () -> {
-                    var list = ClusterClient.convert(json, Schemas.JoinTokenList.class);
+                Api.listJoinTokens(),
+                list -> {
                     Table table = new Table("ID", "NODE", "CREATED", "EXPIRES", "CREATED BY");
                     for (var token : list.tokens()) {
                         table.row(
@@ -190,8 +177,6 @@ public final class TokenCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "ID", description = "From 'ashlar token list-join'.")
                     String id) {
-        String path = JOIN_PATH + "/" + ClusterClient.segment(id) + "/revoke";
-        JsonNode json = connection.client().change("POST", path, null);
-        connection.print(json, () -> "revoked join token " + id + "\n");
+        connection.print(Api.revokeJoinToken(id), "revoked join token " + id + "\n");
     }
 }

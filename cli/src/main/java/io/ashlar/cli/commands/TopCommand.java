@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.SlowestTable;
@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar top}. */
 @Command(
@@ -118,9 +117,9 @@ public final class TopCommand implements Callable<Integer> {
         }
         Terminal terminal = new Terminal();
         do {
-            JsonNode json = connection.client().get("/v1/statistics?seconds=" + interval);
+            var reply = connection.send(Api.listStatistics(interval));
             if (isLive) {
-                var activity = ClusterClient.convert(json, Schemas.Activity.class);
+                var activity = reply.value();
                 int fit = terminal.rows() - LINES_AROUND - activity.nodes().size();
                 int width = terminal.columns() - 1; // some terminals wrap at the last column
                 String text = text(activity, Math.clamp(fit, 1, rows), isByStage, width);
@@ -128,13 +127,7 @@ public final class TopCommand implements Callable<Integer> {
                 out.flush();
             } else {
                 connection.print(
-                        json,
-                        () ->
-                                text(
-                                        ClusterClient.convert(json, Schemas.Activity.class),
-                                        rows,
-                                        isByStage,
-                                        Integer.MAX_VALUE));
+                        reply, activity -> text(activity, rows, isByStage, Integer.MAX_VALUE));
             }
         } while (!isOnce && !out.checkError());
         return CliException.EXIT_OK;
@@ -145,13 +138,12 @@ public final class TopCommand implements Callable<Integer> {
         if (seconds < 1 || seconds > SINCE_SECONDS_MAX || rows > SLOWEST_ROWS_MAX) {
             throw connection.usage("--since takes 1s to 15min, --rows at most " + SLOWEST_ROWS_MAX);
         }
-        JsonNode json = connection.client().get("/v1/slowest?seconds=" + seconds + "&rows=" + rows);
-        var slowest = ClusterClient.convert(json, Schemas.SlowCommands.class);
+        var reply = connection.send(Api.listSlowestCommands((int) seconds, rows));
         if (isOtlp) {
-            connection.out().println(OtlpSpans.of(slowest.commands()));
+            connection.out().println(OtlpSpans.of(reply.value().commands()));
             connection.out().flush();
         } else {
-            connection.print(json, () -> SlowestTable.of(slowest));
+            connection.print(reply, SlowestTable::of);
         }
         return CliException.EXIT_OK;
     }

@@ -1,7 +1,6 @@
 package io.ashlar.cli.commands;
 
-import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
+import io.ashlar.api.Api;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.text.UpgradeText;
@@ -11,14 +10,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar upgrade}. */
 @Command(
         name = "upgrade",
         description = "Show the nodes' versions, and finalize a rolling upgrade.")
 public final class UpgradeCommand {
-    private static final String PATH = "/v1/upgrade";
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -30,9 +27,7 @@ public final class UpgradeCommand {
                     "Show the active format version, and each node's software and supported format"
                             + " versions.")
     void status(@Mixin Connection connection) {
-        JsonNode json = connection.client().get(PATH);
-        connection.print(
-                json, () -> UpgradeText.status(ClusterClient.convert(json, Schemas.Upgrade.class)));
+        connection.print(Api.showUpgrade(), UpgradeText::status);
     }
 
     @Command(
@@ -47,12 +42,8 @@ public final class UpgradeCommand {
                 new Confirmation.Action(
                         "activate the newest format version, after which there is no downgrade",
                         false),
-                "POST",
-                PATH + "/finalize",
-                null,
-                json ->
-                        UpgradeText.finalized(
-                                ClusterClient.convert(json, Schemas.Finalized.class)));
+                Api.finalizeUpgrade(),
+                UpgradeText::finalized);
     }
 
     @Command(

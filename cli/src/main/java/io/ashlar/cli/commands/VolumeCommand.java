@@ -1,8 +1,9 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.Api;
+import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.backup.LiveImportCommand;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.client.SnapshotName;
@@ -34,8 +35,6 @@ import tools.jackson.databind.node.ObjectNode;
             LiveImportCommand.class
         })
 public final class VolumeCommand {
-    private static final String PATH = "/v1/volumes/";
-    private static final String TRASH = "/v1/trash";
 
     @Command(name = "create", description = "Create a volume.")
     void create(
@@ -101,13 +100,13 @@ public final class VolumeCommand {
                         durability,
                         labels.labels(connection),
                         labels.existOk());
-        JsonNode made = connection.client().change("POST", "/v1/volumes", request);
-        connection.print(made, () -> "volume " + name + " created" + seenBy(made));
+        connection.print(
+                Api.createVolume(request), made -> "volume " + name + " created" + seenBy(made));
     }
 
     /** The LUN of a new volume, or how to map it. */
-    private static String seenBy(JsonNode made) {
-        Integer lun = ClusterClient.convert(made, Schemas.Volume.class).anyHostLun();
+    private static String seenBy(Schemas.Volume made) {
+        Integer lun = made.anyHostLun();
         return lun == null
                 ? "; 'ashlar volume map' maps it to hosts\n"
                 : "; any host sees it as LUN " + lun + "\n";
@@ -144,31 +143,30 @@ public final class VolumeCommand {
         if (lun != null && !anyHost) {
             throw connection.usage("--lun requires --any-host; or use 'ashlar volume map'");
         }
-        JsonNode made =
-                connection
-                        .client()
-                        .change(
-                                "POST",
-                                sourcePath(connection, which) + "/clone",
-                                new Schemas.CloneVolume(
-                                        name,
-                                        anyHost,
-                                        lun,
-                                        size,
-                                        null,
-                                        labels.labels(connection),
-                                        labels.existOk()));
+        var request =
+                new Schemas.CloneVolume(
+                        name,
+                        anyHost,
+                        lun,
+                        size,
+                        null,
+                        labels.labels(connection),
+                        labels.existOk());
+        var reply = connection.send(cloning(connection, which, request));
         if (flatten) {
-            connection.client().change("POST", "/v1/jobs", flattened(name));
+            connection.send(Api.startJob(flattened(name)));
         }
-        connection.print(made, () -> "volume " + name + " shows " + which + seenBy(made));
+        connection.print(reply, made -> "volume " + name + " shows " + which + seenBy(made));
     }
 
-    private static String sourcePath(Connection connection, String source) {
+    private static Call<Schemas.Volume> cloning(
+            Connection connection, String source, Schemas.CloneVolume request) {
+        if (!source.contains("@")) {
+            return Api.cloneVolumeDirectly(source, request);
+        }
         try {
-            return source.contains("@")
-                    ? new SnapshotName.Converter().convert(source).path()
-                    : PATH + ClusterClient.segment(source);
+            SnapshotName snapshot = new SnapshotName.Converter().convert(source);
+            return Api.cloneVolume(snapshot.volume(), snapshot.name(), request);
         } catch (TypeConversionException e) {
             throw connection.usage(String.valueOf(e.getMessage()));
         }
@@ -201,13 +199,7 @@ public final class VolumeCommand {
                                     "List only volumes with this label; if repeated, with all of"
                                             + " them.")
                     @Nullable List<String> labels) {
-        String filter = LabelOptions.query(LabelOptions.filter(labels));
-        JsonNode json = connection.client().get("/v1/volumes" + filter);
-        connection.print(
-                json,
-                () ->
-                        StatusText.volumes(
-                                List.of(ClusterClient.convert(json, Schemas.Volume[].class))));
+        connection.print(Api.listVolumes(LabelOptions.filter(labels)), StatusText::volumes);
     }
 
     @Command(
@@ -225,12 +217,13 @@ public final class VolumeCommand {
                             description = "Compute its used space, however long that takes.")
                     boolean space,
             @Mixin LibvirtOptions libvirt) {
-        String path = PATH + ClusterClient.segment(name);
-        JsonNode json = connection.client().get(path);
-        if (json instanceof ObjectNode volume && (space || !libvirt.isRecipeOnly())) {
-            volume.put("usedBytes", SpaceSum.of(connection.client(), path, space));
+        var reply = connection.send(Api.showVolume(name));
+        if (reply.json() instanceof ObjectNode volume && (space || !libvirt.isRecipeOnly())) {
+            volume.put(
+                    "usedBytes",
+                    SpaceSum.of(connection.client(), at -> Api.showUsedSpace(name, at), space));
         }
-        libvirt.print(connection, json);
+        libvirt.print(connection, reply);
     }
 
     @Command(
@@ -250,14 +243,9 @@ public final class VolumeCommand {
                             required = true,
                             description = "The new durability.")
                     String durability) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                PATH + ClusterClient.segment(name) + "/settings",
-                                new Schemas.VolumeSettings(durability));
-        connection.print(json, () -> "volume " + name + " has durability " + durability + "\n");
+        connection.print(
+                Api.setVolume(name, new Schemas.VolumeSettings(durability)),
+                "volume " + name + " has durability " + durability + "\n");
     }
 
     @Command(
@@ -288,28 +276,23 @@ public final class VolumeCommand {
         if (discardData && !shrink) {
             throw connection.usage("--discard-data requires --shrink");
         }
-        String path = PATH + ClusterClient.segment(name);
         var request =
                 new Schemas.ResizeVolume(
                         size, null, shrink ? true : null, discardData ? true : null);
-        if (shrink || confirmation.isDryRun()) {
-            String without = discardData ? ", and discard its data beyond that size" : "";
-            confirmation.change(
-                    connection,
-                    new Confirmation.Action(
-                            "give volume " + name + " " + size + without, discardData),
-                    "PATCH",
-                    path,
-                    request,
-                    json -> resized(name, json));
-        } else {
-            JsonNode json = connection.client().change("PATCH", path, request);
-            connection.print(json, () -> resized(name, json));
-        }
+        String what =
+                "give volume "
+                        + name
+                        + " "
+                        + size
+                        + (discardData ? ", and discard its data beyond that size" : "");
+        confirmation.change(
+                connection,
+                new Confirmation.Action(what, discardData).askingIf(shrink),
+                Api.resizeVolume(name, request),
+                volume -> resized(name, volume.bytes()));
     }
 
-    private static String resized(String name, JsonNode json) {
-        long bytes = ClusterClient.convert(json, Schemas.Volume.class).bytes();
+    private static String resized(String name, long bytes) {
         return "volume %s has %s (%s bytes)%n".formatted(name, ByteSize.format(bytes), bytes);
     }
 
@@ -323,7 +306,11 @@ public final class VolumeCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
             @Mixin QosOptions limits) {
-        limits.change(connection, PATH + ClusterClient.segment(name), "volume " + name);
+        limits.change(
+                connection,
+                "volume " + name,
+                Api.freeVolume(name),
+                qos -> Api.limitVolume(name, qos));
     }
 
     @Command(
@@ -350,22 +337,9 @@ public final class VolumeCommand {
             throw connection.usage(
                     "give --weight, --reserved-iops or both; --weight 100 alone is the default");
         }
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                PATH + ClusterClient.segment(name) + "/priority",
-                                new Schemas.Priority(weight, reservedIops));
         connection.print(
-                json,
-                () ->
-                        "volume "
-                                + name
-                                + " has "
-                                + VolumeText.priority(
-                                        ClusterClient.convert(json, Schemas.Priority.class))
-                                + "\n");
+                Api.prioritizeVolume(name, new Schemas.Priority(weight, reservedIops)),
+                priority -> "volume " + name + " has " + VolumeText.priority(priority) + "\n");
     }
 
     @Command(
@@ -400,26 +374,17 @@ public final class VolumeCommand {
                                 + (isFinal ? " with all its contents, permanently" : "")
                                 + (confirmation.showsAction() ? seenBy(connection, name) : ""),
                         true),
-                "DELETE",
-                PATH
-                        + ClusterClient.segment(name)
-                        + LabelOptions.query(
-                                now ? "now=true" : "",
-                                defer ? "defer=true" : "",
-                                ifUnmapped ? "ifUnmapped=true" : ""),
-                null,
-                _ -> "volume " + name + " deleted\n");
+                Api.deleteVolume(name, now, defer, ifUnmapped),
+                "volume " + name + " deleted\n");
     }
 
     /** Names the hosts that lose the volume. */
     private static String seenBy(Connection connection, String name) {
-        JsonNode json = connection.client().get(PATH + ClusterClient.segment(name));
-        return VolumeText.seenBy(ClusterClient.convert(json, Schemas.Volume.class));
+        return VolumeText.seenBy(connection.call(Api.showVolume(name)));
     }
 
     private static boolean hasTrash(Connection connection) {
-        JsonNode json = connection.client().get("/v1/settings");
-        Long seconds = ClusterClient.convert(json, Schemas.Settings.class).trashSeconds();
+        Long seconds = connection.call(Api.showSettings()).trashSeconds();
         return seconds == null || seconds > 0;
     }
 
@@ -432,24 +397,10 @@ public final class VolumeCommand {
                                     "List instead the deleted volumes that snapshots or clones still need.")
                     boolean deferred) {
         if (deferred) {
-            JsonNode kept = connection.client().get("/v1/deleted-volumes");
-            connection.print(
-                    kept,
-                    () ->
-                            VolumeText.deleted(
-                                    List.of(
-                                            ClusterClient.convert(
-                                                    kept, Schemas.DeletedVolume[].class))));
+            connection.print(Api.listDeletedVolumes(), VolumeText::deleted);
             return;
         }
-        JsonNode json = connection.client().get(TRASH);
-        connection.print(
-                json,
-                () ->
-                        VolumeText.trash(
-                                List.of(
-                                        ClusterClient.convert(
-                                                json, Schemas.TrashedVolume[].class))));
+        connection.print(Api.listTrash(), VolumeText::trash);
     }
 
     @Command(
@@ -466,17 +417,9 @@ public final class VolumeCommand {
                             paramLabel = "NAME",
                             description = "A new name, if its own is taken.")
                     @Nullable String name) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "POST",
-                                TRASH + "/" + ClusterClient.segment(volume) + "/restore",
-                                new Schemas.RestoreVolume(name));
         connection.print(
-                json,
-                () -> {
-                    Schemas.Volume restored = ClusterClient.convert(json, Schemas.Volume.class);
+                Api.restoreVolume(volume, new Schemas.RestoreVolume(name)),
+                restored -> {
                     String seenBy = VolumeText.seenBy(restored);
                     return "volume "
                             + restored.name()
@@ -497,10 +440,8 @@ public final class VolumeCommand {
                 connection,
                 new Confirmation.Action(
                         "delete the contents of volume " + volume + " permanently", true),
-                "DELETE",
-                TRASH + "/" + ClusterClient.segment(volume),
-                null,
-                _ -> "volume " + volume + " is deleted permanently\n");
+                Api.purgeVolume(volume),
+                "volume " + volume + " is deleted permanently\n");
     }
 
     @Command(name = "rename", description = "Rename a volume; hosts are not affected.")
@@ -508,14 +449,9 @@ public final class VolumeCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "Its current name.") String name,
             @Parameters(paramLabel = "NEW", description = "Its new name.") String wanted) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                PATH + ClusterClient.segment(name) + "/name",
-                                new Schemas.RenameVolume(wanted));
-        connection.print(json, () -> "volume " + name + " is called " + wanted + "\n");
+        connection.print(
+                Api.renameVolume(name, new Schemas.RenameVolume(wanted)),
+                "volume " + name + " is called " + wanted + "\n");
     }
 
     @Command(
@@ -534,22 +470,9 @@ public final class VolumeCommand {
             @Option(names = "--remove", paramLabel = "KEY", description = "Label to remove.")
                     @Nullable List<String> removed) {
         var changes = LabelOptions.changes(connection, labels, removed);
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PATCH",
-                                PATH + ClusterClient.segment(name) + "/labels",
-                                new Schemas.LabelVolume(changes));
         connection.print(
-                json,
-                () ->
-                        "volume "
-                                + name
-                                + " has the labels "
-                                + VolumeText.labels(
-                                        ClusterClient.convert(json, Schemas.Volume.class))
-                                + "\n");
+                Api.labelVolume(name, new Schemas.LabelVolume(changes)),
+                volume -> "volume " + name + " has the labels " + VolumeText.labels(volume) + "\n");
     }
 
     @Command(
@@ -568,10 +491,8 @@ public final class VolumeCommand {
                 new Confirmation.Action(
                         "let others write to volume " + name + ", regardless of its reservation",
                         false),
-                "DELETE",
-                PATH + ClusterClient.segment(name) + "/reservations",
-                null,
-                _ -> "volume " + name + " has no reservation\n");
+                Api.clearReservations(name),
+                "volume " + name + " has no reservation\n");
     }
 
     @Command(
@@ -591,10 +512,8 @@ public final class VolumeCommand {
                                 + name
                                 + ", although a host has write-protected it",
                         false),
-                "DELETE",
-                PATH + ClusterClient.segment(name) + "/write-protection",
-                null,
-                _ -> "hosts can write to volume " + name + "\n");
+                Api.clearWriteProtection(name),
+                "hosts can write to volume " + name + "\n");
     }
 
     @Command(
@@ -607,20 +526,11 @@ public final class VolumeCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
             @Parameters(paramLabel = "NODE", description = "The id of its new owner.") int node) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "POST",
-                                PATH + ClusterClient.segment(name) + "/move",
-                                new Schemas.MoveVolume(node));
         connection.print(
-                json,
-                () -> {
-                    Schemas.Moved moved = ClusterClient.convert(json, Schemas.Moved.class);
-                    return "volume %s moved from node %s to node %s, access epoch %s%n"
-                            .formatted(name, moved.from(), moved.to(), moved.accessEpoch());
-                });
+                Api.moveVolume(name, new Schemas.MoveVolume(node)),
+                moved ->
+                        "volume %s moved from node %s to node %s, access epoch %s%n"
+                                .formatted(name, moved.from(), moved.to(), moved.accessEpoch()));
     }
 
     @Command(
@@ -647,10 +557,7 @@ public final class VolumeCommand {
     void fenceProof(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name) {
-        JsonNode json =
-                connection.client().get(PATH + ClusterClient.segment(name) + "/fence-proof");
-        connection.print(
-                json, () -> FenceText.proof(ClusterClient.convert(json, Schemas.FenceProof.class)));
+        connection.print(Api.showFenceProof(name), FenceText::proof);
     }
 
     @Command(
@@ -683,17 +590,19 @@ public final class VolumeCommand {
                             description = "LUN; default: the lowest free one.")
                     @Nullable Integer lun,
             @Mixin MappingOptions options) {
-        Viewer viewer = Viewer.of(connection, host, group, anyHost);
-        JsonNode json = connection.client().change("PUT", viewer.path(name), options.request(lun));
+        String viewer = viewer(connection, host, group, anyHost);
+        var request = options.request(lun);
+        Call<?> call =
+                host != null
+                        ? Api.mapVolume(host, name, request)
+                        : group != null
+                                ? Api.mapVolumeToGroup(group, name, request)
+                                : Api.mapVolumeToEveryHost(name, request);
+        JsonNode mapping = connection.send(call).json();
+        String sees = group != null ? " see " : " sees ";
         connection.print(
-                json,
-                () ->
-                        viewer.words()
-                                + (viewer.areMany() ? " see " : " sees ")
-                                + name
-                                + " as LUN "
-                                + ClusterClient.convert(json, Schemas.GroupMapping.class).lun()
-                                + "\n");
+                mapping,
+                () -> viewer + sees + name + " as LUN " + mapping.path("lun").asInt(0) + "\n");
     }
 
     @Command(
@@ -717,51 +626,24 @@ public final class VolumeCommand {
                             names = "--any-host",
                             description = "Every host, if the volume is mapped to every host.")
                     boolean anyHost) {
-        Viewer viewer = Viewer.of(connection, host, group, anyHost);
+        String viewer = viewer(connection, host, group, anyHost);
         confirmation.change(
                 connection,
-                new Confirmation.Action(
-                        "take volume " + name + " away from " + viewer.words(), false),
-                "DELETE",
-                viewer.path(name),
-                null,
-                _ ->
-                        viewer.words()
-                                + (viewer.areMany() ? " do" : " does")
-                                + " not see "
-                                + name
-                                + " any more\n");
+                new Confirmation.Action("take volume " + name + " away from " + viewer, false),
+                host != null
+                        ? Api.unmapVolume(host, name)
+                        : group != null
+                                ? Api.unmapVolumeFromGroup(group, name)
+                                : Api.unmapVolumeFromEveryHost(name),
+                viewer + (group != null ? " do" : " does") + " not see " + name + " any more\n");
     }
 
-    /**
-     * The host or hosts of a mapping.
-     *
-     * @param root the API path of their collection; empty for every host
-     * @param name of the host or group
-     */
-    private record Viewer(String root, String name, String words, boolean areMany) {
-        static Viewer of(
-                Connection connection,
-                @Nullable String host,
-                @Nullable String group,
-                boolean anyHost) {
-            if (host != null && group == null && !anyHost) {
-                return new Viewer("/v1/hosts", host, "host " + host, false);
-            }
-            if (host == null && group != null && !anyHost) {
-                return new Viewer("/v1/host-groups", group, "the hosts of " + group, true);
-            }
-            if (host == null && group == null && anyHost) {
-                return new Viewer("", "", "every host", false);
-            }
+    /** Names the host or hosts of a mapping. */
+    private static String viewer(
+            Connection connection, @Nullable String host, @Nullable String group, boolean anyHost) {
+        if ((host != null ? 1 : 0) + (group != null ? 1 : 0) + (anyHost ? 1 : 0) != 1) {
             throw connection.usage("give a host, --group GROUP, or --any-host");
         }
-
-        String path(String volume) {
-            String segment = ClusterClient.segment(volume);
-            return root.isEmpty()
-                    ? PATH + segment + "/any-host"
-                    : root + "/" + ClusterClient.segment(name) + "/volumes/" + segment;
-        }
+        return anyHost ? "every host" : host != null ? "host " + host : "the hosts of " + group;
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.cli.dev;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Target;
@@ -234,7 +235,7 @@ final class DevCluster {
     /** The status from the first node that replies; null if no node of this cluster does. */
     Schemas.@Nullable Status status() {
         try {
-            Schemas.Status status = client().get("/v1/status", Schemas.Status.class);
+            Schemas.Status status = client().call(Api.showStatus());
             if (!status.cluster().equals(settings.cluster())) {
                 return null; // another cluster uses its addresses
             }
@@ -258,7 +259,7 @@ final class DevCluster {
     private Schemas.@Nullable Local statusAt(DevNode node) {
         String address = settings.at(node.number(), DevSettings.API_PORT);
         try {
-            return security.client(address).get("/v1/local", Schemas.Local.class);
+            return security.client(address).call(Api.showLocal());
         } catch (CliException e) {
             return null;
         }
@@ -385,27 +386,36 @@ final class DevCluster {
 
     /** Sets whether the first pool compresses. */
     void compress(String compression) {
-        client().change(
-                        "PUT",
-                        "/v1/pools/default/settings",
-                        new Schemas.PoolSettings(
-                                compression, null, null, null, null, null, null, null, null, null));
+        client().send(
+                        Api.setPool(
+                                "default",
+                                new Schemas.PoolSettings(
+                                        compression,
+                                        null,
+                                        null,
+                                        null,
+                                        null,
+                                        null,
+                                        null,
+                                        null,
+                                        null,
+                                        null)));
     }
 
     /** Creates the volume {@code demo} if it is missing. */
     void makeVolume(String size) {
         ClusterClient client = client();
-        Schemas.Volume[] volumes = client.get("/v1/volumes", Schemas.Volume[].class);
+        var volumes = client.call(Api.listVolumes(null));
         for (Schemas.Volume volume : volumes) {
             if (volume.name().equals(VOLUME)) {
                 return;
             }
         }
-        client.change(
-                "POST",
-                "/v1/volumes",
-                new Schemas.CreateVolume(
-                        VOLUME, size, null, null, null, null, true, LUN, null, null, null, null));
+        client.send(
+                Api.createVolume(
+                        new Schemas.CreateVolume(
+                                VOLUME, size, null, null, null, null, true, LUN, null, null, null,
+                                null)));
     }
 
     /** Prints the addresses and example commands. */

@@ -1,5 +1,6 @@
 package io.ashlar.cli.dev;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code ashlar dev load}: runs a series of workloads against a development cluster. */
 final class DevLoad {
-    private static final String VOLUMES = "/v1/volumes";
 
     /** A chunk in each placement group of the first pool. */
     private static final String SIZE = "256MiB";
@@ -57,7 +57,7 @@ final class DevLoad {
         int owner = made.owner();
         if (wanted != null && wanted.number() != owner) {
             owner = wanted.number();
-            client.change("POST", path() + "/move", new Schemas.MoveVolume(owner));
+            client.send(Api.moveVolume(volume, new Schemas.MoveVolume(owner)));
         }
         if (isNvme && !cluster.node(owner).servesNvme()) {
             throw CliException.failed(
@@ -88,28 +88,24 @@ final class DevLoad {
         var wanted =
                 new Schemas.CreateVolume(
                         volume, SIZE, null, null, null, null, true, null, null, null, null, null);
-        client.change("POST", VOLUMES, wanted);
+        client.send(Api.createVolume(wanted));
         Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
-        return client.get(path(), Schemas.Volume.class);
+        return client.call(Api.showVolume(volume));
     }
 
     private void delete() {
         isOver = true;
         try {
-            client.change("DELETE", path() + "?now=true", null);
+            client.send(Api.deleteVolume(volume, true, false, false));
         } catch (CliException e) {
             out.printf("volume %s is still there: %s%n", volume, e.getMessage());
             out.flush();
         }
     }
 
-    private String path() {
-        return VOLUMES + "/" + volume;
-    }
-
     private Initiator attach(Schemas.Volume made, int node) throws IOException {
         DevSettings settings = cluster.settings();
-        String target = client.get("/v1/status").path("target").asString();
+        String target = client.send(Api.showStatus()).json().path("target").asString();
         if (isNvme) {
             return NvmeInitiator.connect(
                     new InetSocketAddress(

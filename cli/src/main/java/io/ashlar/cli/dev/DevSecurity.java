@@ -1,5 +1,6 @@
 package io.ashlar.cli.dev;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Login;
@@ -86,10 +87,7 @@ record DevSecurity(Path directory, DevSettings settings) {
             return;
         }
         var wanted = new Schemas.CreateJoinToken(null, null);
-        String token =
-                client(settings.apiUrls())
-                        .post("/v1/join-tokens", wanted, Schemas.NewJoinToken.class)
-                        .secret();
+        String token = client(settings.apiUrls()).call(Api.createJoinToken(wanted)).secret();
         var keys = CertificateAuthority.newKeyPair();
         var joined =
                 new Enrollment(token)

@@ -1,5 +1,6 @@
 package io.ashlar.cli.export;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.RetryingClient;
@@ -131,7 +132,7 @@ final class Export {
             Runtime.getRuntime().addShutdownHook(atEnd);
         }
         try {
-            Schemas.Snapshot seen = retrying.get(snapshot.path(), Schemas.Snapshot.class);
+            Schemas.Snapshot seen = retrying.call(snapshot.show());
             tellIfInClear("standard output");
             OutputStream out = new BufferedOutputStream(pipe, 1 << 16);
             ExportSink sink =
@@ -191,8 +192,8 @@ final class Export {
         Thread atEnd = Thread.ofPlatform().unstarted(() -> leave(part, file, snapshot, isOwn));
         Runtime.getRuntime().addShutdownHook(atEnd);
         try {
-            JsonNode json = retrying.get(snapshot.path());
-            Schemas.Snapshot seen = ClusterClient.convert(json, Schemas.Snapshot.class);
+            var reply = retrying.send(snapshot.show());
+            Schemas.Snapshot seen = reply.value();
             tellIfInClear(file.toString());
             String summary = "it was all there";
             if (begun == null || !begun.isWhole()) {
@@ -205,7 +206,7 @@ final class Export {
             if (isOwn && format != Format.stream) {
                 drop(snapshot);
             }
-            return new Result(json, summary + stays(snapshot));
+            return new Result(reply.json(), summary + stays(snapshot));
         } catch (IOException e) {
             leave(part, file, snapshot, isOwn);
             throw CliException.failed("cannot write " + part + ": " + Reason.of(e));
@@ -221,7 +222,7 @@ final class Export {
     private void checkSame(Path part, Begun begun, SnapshotName snapshot) {
         String why;
         try {
-            if (retrying.get(snapshot.path(), Schemas.Snapshot.class).id().equals(begun.id())) {
+            if (retrying.call(snapshot.show()).id().equals(begun.id())) {
                 return;
             }
             why = "there is another snapshot of that name now";
@@ -425,9 +426,7 @@ final class Export {
 
     private Schemas.Volume source() {
         if (source == null) {
-            source =
-                    retrying.get(
-                            "/v1/volumes/" + ClusterClient.segment(volume), Schemas.Volume.class);
+            source = retrying.call(Api.showVolume(volume));
         }
         return source;
     }
@@ -472,23 +471,21 @@ final class Export {
     /** The base snapshot; null for a full export. */
     private Schemas.@Nullable Snapshot older() {
         if (from != null && older == null) {
-            older = retrying.get(new SnapshotName(volume, from).path(), Schemas.Snapshot.class);
+            older = retrying.call(Api.showSnapshot(volume, from));
         }
         return older;
     }
 
     private SnapshotName take() {
         String name = SNAPSHOT_NAME.format(Instant.now());
-        client.change(
-                "POST",
-                "/v1/snapshots",
-                new Schemas.CreateSnapshot(List.of(volume), name, null, null));
+        client.send(
+                Api.createSnapshot(new Schemas.CreateSnapshot(List.of(volume), name, null, null)));
         return new SnapshotName(volume, name);
     }
 
     private void drop(SnapshotName snapshot) {
         try {
-            client.change("DELETE", snapshot.path(), null);
+            client.send(Api.deleteSnapshot(snapshot.volume(), snapshot.name(), false));
         } catch (CliException e) {
             err.println(
                     "ashlar: snapshot "

@@ -1,7 +1,7 @@
 package io.ashlar.cli.export;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.client.SnapshotName;
 import java.util.Iterator;
@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** Iterates over a snapshot's allocated or changed extents, fetching them page by page. */
 public final class ExtentPages implements Iterator<Schemas.Extent> {
     private final RetryingClient client;
-    private final String path;
+    private final SnapshotName snapshot;
+    private final @Nullable String from;
     private Iterator<Schemas.Extent> page = List.<Schemas.Extent>of().iterator();
     private @Nullable Long next;
 
@@ -23,18 +24,17 @@ public final class ExtentPages implements Iterator<Schemas.Extent> {
     public ExtentPages(
             RetryingClient client, SnapshotName snapshot, @Nullable String from, long offset) {
         this.client = client;
-        this.path =
-                snapshot.path()
-                        + "/extents?"
-                        + (from == null ? "" : "from=" + ClusterClient.segment(from) + "&")
-                        + "offset=";
+        this.snapshot = snapshot;
+        this.from = from;
         this.next = offset;
     }
 
     @Override
     public boolean hasNext() {
         while (!page.hasNext() && next != null) {
-            Schemas.Extents answer = client.get(path + next, Schemas.Extents.class);
+            Schemas.Extents answer =
+                    client.call(
+                            Api.listExtents(snapshot.volume(), snapshot.name(), from, next, null));
             page = answer.extents().iterator();
             next = answer.next();
         }

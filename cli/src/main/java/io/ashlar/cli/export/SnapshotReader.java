@@ -1,5 +1,6 @@
 package io.ashlar.cli.export;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.client.SnapshotName;
@@ -35,7 +36,7 @@ final class SnapshotReader {
     private final Progress progress;
 
     /** Lets a node write one audit entry for all reads. */
-    private final UUID export = UUID.randomUUID();
+    private final String export = UUID.randomUUID().toString();
 
     SnapshotReader(
             RetryingClient client, SnapshotName snapshot, ExportSink sink, Progress progress) {
@@ -78,17 +79,13 @@ final class SnapshotReader {
     }
 
     private Callable<Optional<Payload>> read(long offset, long length, boolean isZero) {
+        String volume = snapshot.volume();
         return isZero
                 ? Optional::empty
                 : () ->
                         client.read(
-                                snapshot.path()
-                                        + "/data?offset="
-                                        + offset
-                                        + "&length="
-                                        + length
-                                        + "&export="
-                                        + export);
+                                Api.readSnapshot(
+                                        volume, snapshot.name(), offset, (int) length, export));
     }
 
     private void take(Piece piece) throws IOException {

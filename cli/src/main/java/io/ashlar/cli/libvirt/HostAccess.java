@@ -1,5 +1,6 @@
 package io.ashlar.cli.libvirt;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.CliException;
@@ -54,7 +55,7 @@ record HostAccess(@Nullable String host, int lun, boolean isReadOnly, boolean ha
     }
 
     private static HostAccess ofHost(ClusterClient client, Schemas.Volume volume, String name) {
-        for (Schemas.Host host : client.get("/v1/hosts", Schemas.Host[].class)) {
+        for (Schemas.Host host : client.call(Api.listHosts())) {
             List<String> nqns = host.nqns() == null ? List.of() : host.nqns();
             if (host.name().equalsIgnoreCase(name)
                     || nqns.stream().anyMatch(name::equalsIgnoreCase)) {

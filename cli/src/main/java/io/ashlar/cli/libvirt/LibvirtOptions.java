@@ -1,8 +1,10 @@
 package io.ashlar.cli.libvirt;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.Reply;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.StatusText;
 import java.util.Comparator;
@@ -11,7 +13,6 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The libvirt options of {@code ashlar volume show}, and its output. */
@@ -84,7 +85,7 @@ public final class LibvirtOptions {
      * Prints a volume. JSON and YAML get the field {@code libvirt} only if one of these options is
      * given.
      */
-    public void print(Connection connection, JsonNode json) {
+    public void print(Connection connection, Reply<Schemas.Volume> reply) {
         if (onlyXml && onlyCommands) {
             throw connection.usage("--xml and --commands exclude each other; leave one out");
         }
@@ -93,18 +94,14 @@ public final class LibvirtOptions {
                         || Stream.of(via, host, portal, domain, device, secretFile)
                                 .anyMatch(Objects::nonNull);
         if (!isRequested) {
-            connection.print(json, () -> withDefaultRecipe(connection, volume(json)));
+            connection.print(reply, volume -> withDefaultRecipe(connection, volume));
             return;
         }
-        Recipe recipe = recipe(connection, volume(json));
-        if (json instanceof ObjectNode fields) {
+        Recipe recipe = recipe(connection, reply.value());
+        if (reply.json() instanceof ObjectNode fields) {
             fields.putObject("libvirt").put("xml", recipe.xml()).put("commands", recipe.commands());
         }
-        connection.print(json, () -> text(recipe));
-    }
-
-    private static Schemas.Volume volume(JsonNode json) {
-        return ClusterClient.convert(json, Schemas.Volume.class);
+        connection.print(reply.json(), () -> text(recipe));
     }
 
     /** The volume's properties do not depend on the further requests that the recipe needs. */
@@ -141,7 +138,7 @@ public final class LibvirtOptions {
                             + " secrets in its configuration");
         }
         ClusterClient client = connection.client();
-        Schemas.Status status = client.get("/v1/status", Schemas.Status.class);
+        Schemas.Status status = client.call(Api.showStatus());
         Portal address;
         try {
             address = portal(status, volume.owner(), initiator == Via.nvme);

@@ -1,8 +1,8 @@
 package io.ashlar.cli.mirror;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.MirrorStatus;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
@@ -10,13 +10,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar mirror}. */
 @Command(
@@ -24,11 +22,6 @@ import tools.jackson.databind.JsonNode;
         description = "Mirror volumes to a second cluster, and fail over to it.",
         subcommands = PeerCommand.class)
 public final class MirrorCommand {
-    static final String PATH = "/v1/mirrors";
-
-    static String path(String name) {
-        return PATH + "/" + ClusterClient.segment(name);
-    }
 
     /** The settings of a mirror; one that is absent stays as it is. */
     static final class Settings {
@@ -95,35 +88,22 @@ public final class MirrorCommand {
                 volumes != null && confirmation.showsAction()
                         ? removed(connection, name, volumes)
                         : List.of();
-        if (removed.isEmpty() && !confirmation.isDryRun()) {
-            show(connection, connection.client().change("PUT", path(name), wanted));
-        } else {
-            String what =
-                    "set mirror "
-                            + name
-                            + (removed.isEmpty()
-                                    ? ""
-                                    : ", and stop mirroring " + String.join(", ", removed));
-            confirmation.change(
-                    connection,
-                    new Confirmation.Action(what, true),
-                    "PUT",
-                    path(name),
-                    wanted,
-                    MirrorText::details);
-        }
+        String what =
+                "set mirror "
+                        + name
+                        + (removed.isEmpty()
+                                ? ""
+                                : ", and stop mirroring " + String.join(", ", removed));
+        var action = new Confirmation.Action(what, true).askingIf(!removed.isEmpty());
+        confirmation.change(connection, action, Api.setMirror(name, wanted), MirrorText::details);
     }
 
     private static List<String> removed(Connection connection, String name, List<String> kept) {
-        return Stream.of(ClusterClient.convert(connection.client().get(PATH), MirrorStatus[].class))
+        return connection.call(Api.listMirrors()).stream()
                 .filter(mirror -> mirror.name().equals(name))
                 .flatMap(mirror -> mirror.volumes().stream())
                 .filter(volume -> !kept.contains(volume))
                 .toList();
-    }
-
-    private static void show(Connection connection, JsonNode json) {
-        connection.print(json, () -> MirrorText.details(json));
     }
 
     @Command(name = "status", description = "List the mirrors with their lag, or show one.")
@@ -131,9 +111,11 @@ public final class MirrorCommand {
             @Mixin Connection connection,
             @Parameters(arity = "0..1", paramLabel = "NAME", description = "The mirror.")
                     @Nullable String name) {
-        JsonNode json = connection.client().get(name == null ? PATH : path(name));
-        connection.print(
-                json, () -> name == null ? MirrorText.list(json) : MirrorText.details(json));
+        if (name == null) {
+            connection.print(Api.listMirrors(), MirrorText::list);
+        } else {
+            connection.print(Api.showMirror(name), MirrorText::details);
+        }
     }
 
     @Command(
@@ -143,11 +125,8 @@ public final class MirrorCommand {
             @Mixin Connection connection,
             @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
                     String name) {
-        List<UUID> pending =
-                MirrorText.parse(connection.client().change("POST", path(name) + "/sync", null))
-                        .pendingPoints();
-        show(
-                connection,
+        List<UUID> pending = connection.call(Api.syncMirror(name)).pendingPoints();
+        var synced =
                 MirrorWait.until(
                         connection,
                         name,
@@ -158,7 +137,8 @@ public final class MirrorCommand {
                                         "this cluster is no longer the source; look at 'ashlar mirror status'");
                             }
                             return Collections.disjoint(mirror.pendingPoints(), pending);
-                        }));
+                        });
+        connection.print(synced, MirrorText::details);
     }
 
     @Command(name = "pause", description = "Stop transfers until 'resume'.")
@@ -178,15 +158,8 @@ public final class MirrorCommand {
     }
 
     private static void setPaused(Connection connection, String name, boolean isPaused) {
-        show(
-                connection,
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                path(name),
-                                new Schemas.SetMirror(
-                                        null, null, null, null, null, isPaused, null)));
+        var request = new Schemas.SetMirror(null, null, null, null, null, isPaused, null);
+        connection.print(Api.setMirror(name, request), MirrorText::details);
     }
 
     @Command(
@@ -213,15 +186,12 @@ public final class MirrorCommand {
                                 + name
                                 + " from this cluster's hosts, and make the peer the source",
                         false);
-        if (confirmation.isDryRun()) {
-            confirmation.change(
-                    connection, action, "POST", path(name) + "/failover", null, _ -> "");
-            return;
+        if (confirmation.proceeds(connection, action, Api.failOverMirror(name))) {
+            connection.send(Api.failOverMirror(name));
+            connection.print(
+                    MirrorWait.forFailover(connection, name),
+                    mirror -> MirrorText.failedOver(name, mirror));
         }
-        confirmation.confirm(action);
-        connection.client().change("POST", path(name) + "/failover", null);
-        JsonNode json = MirrorWait.forFailover(connection, name);
-        connection.print(json, () -> MirrorText.failedOver(name, json));
     }
 
     @Command(
@@ -247,7 +217,7 @@ public final class MirrorCommand {
 
     private static void promoteOne(
             Connection connection, Confirmation confirmation, String name, boolean isForced) {
-        JsonNode before = connection.client().get(path(name));
+        MirrorStatus before = connection.call(Api.showMirror(name));
         confirmation.change(
                 connection,
                 new Confirmation.Action(
@@ -256,10 +226,8 @@ public final class MirrorCommand {
                                 + " from this cluster"
                                 + (isForced ? MirrorText.asOf(before) : ""),
                         false),
-                "POST",
-                path(name) + "/promote?force=" + isForced,
-                null,
-                json -> MirrorText.promoted(MirrorText.parse(before), json, isForced));
+                Api.promoteMirror(name, isForced),
+                after -> MirrorText.promoted(before, after, isForced));
     }
 
     @Command(
@@ -272,7 +240,7 @@ public final class MirrorCommand {
             @Mixin Connection connection,
             @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
                     String name) {
-        show(connection, connection.client().change("POST", path(name) + "/accept", null));
+        connection.print(Api.acceptMirror(name), MirrorText::details);
     }
 
     @Command(
@@ -300,10 +268,8 @@ public final class MirrorCommand {
                                 + name
                                 + " from this cluster's hosts, keep their contents as snapshots, and replace them by the peer's",
                         true),
-                "POST",
-                path(name) + "/resync",
-                null,
-                _ -> MirrorText.resynced(name));
+                Api.resyncMirror(name),
+                MirrorText.resynced(name));
     }
 
     @Command(
@@ -319,19 +285,11 @@ public final class MirrorCommand {
                             defaultValue = "-rehearsal",
                             description = "Appended to the volumes' names; default: -rehearsal.")
                     String suffix) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "POST",
-                                path(name) + "/rehearse",
-                                new Schemas.RehearseMirror(suffix));
         connection.print(
-                json,
-                () ->
-                        "the clones are called VOLUME"
-                                + suffix
-                                + "; map them to test hosts, and delete them afterwards\n");
+                Api.rehearseMirror(name, new Schemas.RehearseMirror(suffix)),
+                "the clones are called VOLUME"
+                        + suffix
+                        + "; map them to test hosts, and delete them afterwards\n");
     }
 
     @Command(
@@ -344,14 +302,14 @@ public final class MirrorCommand {
             @Mixin Connection connection,
             @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
                     String name) {
-        connection.client().change("POST", path(name) + "/verify", null);
-        JsonNode json =
+        connection.send(Api.verifyMirror(name));
+        var reply =
                 MirrorWait.until(
                         connection,
                         name,
                         "The verification continues when that is resolved",
                         mirror -> mirror.verification() == null);
-        MirrorStatus mirror = MirrorText.parse(json);
+        MirrorStatus mirror = reply.value();
         if (mirror.mismatch() != null) {
             throw CliException.failed(
                     mirror.mismatch() + "; copy it again with 'ashlar mirror resync " + name + "'");
@@ -368,7 +326,7 @@ public final class MirrorCommand {
                                     .collect(Collectors.joining(", "))
                             + "; 'ashlar health' has the remedy");
         }
-        connection.print(json, () -> "mirror " + name + " has the same data on both clusters\n");
+        connection.print(reply, _ -> "mirror " + name + " has the same data on both clusters\n");
     }
 
     @Command(
@@ -384,9 +342,7 @@ public final class MirrorCommand {
                 connection,
                 new Confirmation.Action(
                         "delete mirror " + name + "; a new one starts with a full copy", false),
-                "DELETE",
-                path(name) + "?force=" + isForced,
-                null,
-                _ -> "mirror " + name + " deleted on this cluster; its volumes stay\n");
+                Api.deleteMirror(name, isForced),
+                "mirror " + name + " deleted on this cluster; its volumes stay\n");
     }
 }

@@ -2,7 +2,6 @@ package io.ashlar.cli.mirror;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.MirrorStatus;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
@@ -13,24 +12,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /** Mirrors and peers, for people. */
 final class MirrorText {
     private MirrorText() {}
 
-    static MirrorStatus parse(JsonNode json) {
-        return ClusterClient.convert(json, MirrorStatus.class);
-    }
-
-    static String list(JsonNode json) {
-        if (json.isEmpty()) {
+    static String list(List<MirrorStatus> mirrors) {
+        if (mirrors.isEmpty()) {
             return "there are no mirrors; see 'ashlar mirror --help'\n";
         }
         Table table =
                 new Table("MIRROR", "PEER", "ROLE", "STATE", "LAG", "RPO", "VOLUMES", "TRANSFER");
         StringBuilder problems = new StringBuilder();
-        for (MirrorStatus mirror : ClusterClient.convert(json, MirrorStatus[].class)) {
+        for (MirrorStatus mirror : mirrors) {
             table.row(
                     mirror.name(),
                     mirror.peer(),
@@ -48,8 +42,7 @@ final class MirrorText {
         return table.render() + problems;
     }
 
-    static String details(JsonNode json) {
-        MirrorStatus mirror = parse(json);
+    static String details(MirrorStatus mirror) {
         return line("mirror", mirror.name())
                 + line("peer", mirror.peer())
                 + line("role", mirror.role())
@@ -86,8 +79,7 @@ final class MirrorText {
                 .collect(Collectors.joining());
     }
 
-    static String failedOver(String name, JsonNode json) {
-        MirrorStatus mirror = parse(json);
+    static String failedOver(String name, MirrorStatus mirror) {
         return "peer "
                 + mirror.peer()
                 + " is now the source of mirror "
@@ -96,15 +88,14 @@ final class MirrorText {
                 + warnings(mirror, "warning: ");
     }
 
-    static String promoted(MirrorStatus before, JsonNode json, boolean isForced) {
-        MirrorStatus mirror = parse(json);
+    static String promoted(MirrorStatus before, MirrorStatus mirror, boolean isForced) {
         List<String> lost =
                 before.volumes().stream()
                         .filter(volume -> !mirror.volumes().contains(volume))
                         .toList();
         return "this cluster is now the source of mirror "
                 + mirror.name()
-                + (isForced ? asOf(json) : "")
+                + (isForced ? asOf(mirror) : "")
                 + "\n"
                 + (lost.isEmpty()
                         ? ""
@@ -139,8 +130,7 @@ final class MirrorText {
     }
 
     /** The end of a sentence about a forced promotion. */
-    static String asOf(JsonNode json) {
-        MirrorStatus mirror = parse(json);
+    static String asOf(MirrorStatus mirror) {
         return mirror.recoveryPoint() == null
                 ? ""
                 : ", with the peer's writes up to "
@@ -166,12 +156,12 @@ final class MirrorText {
                 : progress.doneBytes() * 100 / Math.max(1, progress.totalBytes()) + "%";
     }
 
-    static String peers(JsonNode json) {
-        if (json.isEmpty()) {
+    static String peers(List<Schemas.MirrorPeer> peers) {
+        if (peers.isEmpty()) {
             return "there are no peers; start with 'ashlar mirror peer invite'\n";
         }
         Table table = new Table("PEER", "CLUSTER", "ADDRESSES", "INVITED UNTIL");
-        for (Schemas.MirrorPeer peer : ClusterClient.convert(json, Schemas.MirrorPeer[].class)) {
+        for (Schemas.MirrorPeer peer : peers) {
             table.row(
                     peer.name(),
                     Objects.toString(peer.cluster(), "not paired"),

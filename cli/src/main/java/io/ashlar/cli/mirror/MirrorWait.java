@@ -1,14 +1,15 @@
 package io.ashlar.cli.mirror;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas.MirrorStatus;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.client.Reply;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.text.PolledProgress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import tools.jackson.databind.JsonNode;
 
 /** Follows what the cluster does for a mirror in the background. */
 final class MirrorWait {
@@ -19,8 +20,8 @@ final class MirrorWait {
 
     private MirrorWait() {}
 
-    static JsonNode forFailover(Connection connection, String name) {
-        JsonNode json =
+    static Reply<MirrorStatus> forFailover(Connection connection, String name) {
+        var reply =
                 until(
                         connection,
                         name,
@@ -28,25 +29,25 @@ final class MirrorWait {
                                 + name
                                 + "'",
                         mirror -> mirror.role().matches("source|destination"));
-        if (MirrorText.parse(json).role().equals("source")) {
+        if (reply.value().role().equals("source")) {
             throw CliException.failed("the failover was undone; this cluster is still the source");
         }
-        return json;
+        return reply;
     }
 
     /**
      * @param outlook a sentence about what happens after the command has given up
      */
-    static JsonNode until(
+    static Reply<MirrorStatus> until(
             Connection connection, String name, String outlook, Predicate<MirrorStatus> isDone) {
         var bar = new PolledProgress(connection);
         long healthyNanos = System.nanoTime();
         try {
             while (true) {
-                JsonNode json = connection.client().get(MirrorCommand.path(name));
-                MirrorStatus mirror = MirrorText.parse(json);
+                var reply = connection.send(Api.showMirror(name));
+                MirrorStatus mirror = reply.value();
                 if (isDone.test(mirror)) {
-                    return json;
+                    return reply;
                 }
                 Optional<String> obstacle = MirrorText.obstacle(mirror);
                 if (obstacle.isEmpty()) {

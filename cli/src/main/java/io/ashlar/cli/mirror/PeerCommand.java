@@ -1,7 +1,7 @@
 package io.ashlar.cli.mirror;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
-import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.SecretFile;
@@ -11,12 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar mirror peer}. */
 @Command(name = "peer", description = "Pair this cluster with others.")
 final class PeerCommand {
-    private static final String PATH = "/v1/mirror-peers";
     private static final String NAME = "Your name for the other cluster.";
 
     /** Where the peer reaches this cluster. */
@@ -30,10 +28,6 @@ final class PeerCommand {
         @Nullable List<String> all;
     }
 
-    private static String path(String name) {
-        return PATH + "/" + ClusterClient.segment(name);
-    }
-
     @Command(
             name = "invite",
             description = {
@@ -44,16 +38,9 @@ final class PeerCommand {
             @Mixin Connection connection,
             @Mixin OwnAddresses addresses,
             @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "POST",
-                                path(name) + "/invitation",
-                                new Schemas.InvitePeer(addresses.all));
         connection.print(
-                json,
-                () -> ClusterClient.convert(json, Schemas.PeerInvitation.class).secret() + "\n");
+                Api.inviteMirrorPeer(name, new Schemas.InvitePeer(addresses.all)),
+                invitation -> invitation.secret() + "\n");
     }
 
     @Command(name = "add", description = "Pair with the cluster that has printed an invitation.")
@@ -66,25 +53,16 @@ final class PeerCommand {
                             paramLabel = "FILE",
                             description = "The invitation; - for standard input.")
                     String file) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                path(name),
-                                new Schemas.AddPeer(SecretFile.text(file), addresses.all));
         connection.print(
-                json,
-                () ->
-                        "paired with "
-                                + name
-                                + "; run 'ashlar mirror set' on the cluster that has the volumes\n");
+                Api.addMirrorPeer(name, new Schemas.AddPeer(SecretFile.text(file), addresses.all)),
+                "paired with "
+                        + name
+                        + "; run 'ashlar mirror set' on the cluster that has the volumes\n");
     }
 
     @Command(name = "list", description = "List the peers.")
     void list(@Mixin Connection connection) {
-        JsonNode json = connection.client().get(PATH);
-        connection.print(json, () -> MirrorText.peers(json));
+        connection.print(Api.listMirrorPeers(), MirrorText::peers);
     }
 
     @Command(
@@ -99,9 +77,9 @@ final class PeerCommand {
                             paramLabel = "HOST:PORT",
                             description = "Its nodes' API.")
                     List<String> addresses) {
-        JsonNode json =
-                connection.client().change("PATCH", path(name), new Schemas.ChangePeer(addresses));
-        connection.print(json, () -> "peer " + name + " changed\n");
+        connection.print(
+                Api.changeMirrorPeer(name, new Schemas.ChangePeer(addresses)),
+                "peer " + name + " changed\n");
     }
 
     @Command(name = "remove", description = "Remove a peer, and revoke its token.")
@@ -117,9 +95,7 @@ final class PeerCommand {
         confirmation.change(
                 connection,
                 new Confirmation.Action("remove peer " + name, false),
-                "DELETE",
-                path(name) + "?force=" + isForced,
-                null,
-                _ -> "peer " + name + " removed\n");
+                Api.removeMirrorPeer(name, isForced),
+                "peer " + name + " removed\n");
     }
 }

@@ -1,6 +1,9 @@
 package io.ashlar.cli.mirror;
 
+import io.ashlar.api.Api;
+import io.ashlar.api.Call;
 import io.ashlar.api.Schemas.MirrorStatus;
+import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.CliException;
@@ -9,6 +12,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
@@ -30,7 +34,10 @@ final class PeerMirrors {
         this.connection = connection;
         this.confirmation = confirmation;
         this.peer = peer;
-        mirrors = list().valueStream().map(MirrorText::parse).toList();
+        mirrors =
+                list().valueStream()
+                        .map(json -> ClusterClient.convert(json, MirrorStatus.class))
+                        .toList();
         if (mirrors.isEmpty()) {
             throw CliException.failed(
                     "no mirror has the peer " + peer + "; list them with 'ashlar mirror status'");
@@ -42,8 +49,8 @@ final class PeerMirrors {
                 .arrayNode()
                 .addAll(
                         connection
-                                .client()
-                                .get(MirrorCommand.PATH)
+                                .send(Api.listMirrors())
+                                .json()
                                 .valueStream()
                                 .filter(mirror -> mirror.path("peer").asString("").equals(peer))
                                 .toList());
@@ -56,7 +63,7 @@ final class PeerMirrors {
     /** Starts none unless all can fail over, and starts all before it waits for any. */
     void failOver() {
         List<String> sources = names(mirror -> mirror.role().equals("source"));
-        forEach(sources, name -> post(name, "/failover?dryRun=true"));
+        forEach(sources, name -> connection.send(Api.failOverMirror(name).dryRun()));
         if (!failures.isEmpty()) {
             throw failed("nothing was changed, because these mirrors cannot fail over");
         }
@@ -66,7 +73,7 @@ final class PeerMirrors {
                 false)) {
             return;
         }
-        forEach(sources, name -> post(name, "/failover"));
+        forEach(sources, name -> connection.send(Api.failOverMirror(name)));
         forEach(
                 names(mirror ->
                         !mirror.role().equals("destination")
@@ -74,7 +81,7 @@ final class PeerMirrors {
                 name ->
                         done.append(
                                 MirrorText.failedOver(
-                                        name, MirrorWait.forFailover(connection, name))));
+                                        name, MirrorWait.forFailover(connection, name).value())));
         finish();
     }
 
@@ -93,17 +100,17 @@ final class PeerMirrors {
         }
         change(
                 standby,
-                "/promote?force=" + isForced,
+                name -> Api.promoteMirror(name, isForced),
                 "serve the volumes of %s from this cluster",
                 false,
-                (before, json) -> MirrorText.promoted(before, json, isForced));
+                (before, after) -> MirrorText.promoted(before, after, isForced));
     }
 
     void resync() {
         change(
                 names(mirror ->
                         mirror.state().equals("split-brain") || mirror.state().equals("mismatch")),
-                "/resync",
+                Api::resyncMirror,
                 "take the volumes of %s from this cluster's hosts, keep their contents as snapshots, and replace them by the peer's",
                 true,
                 (before, _) -> MirrorText.resynced(before.name()));
@@ -111,17 +118,12 @@ final class PeerMirrors {
 
     private void change(
             List<String> names,
-            String action,
+            Function<String, Call<MirrorStatus>> call,
             String what,
             boolean deletes,
-            BiFunction<MirrorStatus, JsonNode, String> text) {
+            BiFunction<MirrorStatus, MirrorStatus, String> text) {
         if (confirmation.isDryRun()) {
-            forEach(
-                    names,
-                    name ->
-                            post(
-                                    name,
-                                    action + (action.contains("?") ? "&" : "?") + "dryRun=true"));
+            forEach(names, name -> connection.send(call.apply(name).dryRun()));
             if (!failures.isEmpty()) {
                 throw failed("this would fail for these mirrors");
             }
@@ -135,7 +137,7 @@ final class PeerMirrors {
                                         .filter(each -> each.name().equals(name))
                                         .findFirst()
                                         .orElseThrow();
-                        done.append(text.apply(before, post(name, action)));
+                        done.append(text.apply(before, connection.call(call.apply(name))));
                     });
             finish();
         }
@@ -159,10 +161,6 @@ final class PeerMirrors {
             confirmation.confirm(action);
         }
         return true;
-    }
-
-    private JsonNode post(String name, String action) {
-        return connection.client().change("POST", MirrorCommand.path(name) + action, null);
     }
 
     private void forEach(List<String> names, Consumer<String> step) {

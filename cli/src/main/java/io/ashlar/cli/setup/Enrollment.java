@@ -1,5 +1,6 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Credentials;
@@ -14,7 +15,6 @@ import java.util.Optional;
 
 /** A node's exchange of a join token for its credentials, with the node that issued the token. */
 public final class Enrollment {
-    private static final String PATH = "/v1/join";
 
     /**
      * What the node gets.
@@ -34,7 +34,7 @@ public final class Enrollment {
 
     /** Does not use up the token. */
     Schemas.JoinOutline outline() {
-        return issuer.get(PATH, Schemas.JoinOutline.class);
+        return issuer.call(Api.showJoinOutline());
     }
 
     /**
@@ -59,7 +59,7 @@ public final class Enrollment {
                         mayReplace,
                         isWitness ? Boolean.TRUE : null,
                         names.isEmpty() ? null : names);
-        return result(issuer.post(PATH, wanted, Schemas.Joined.class), keys, isWitness);
+        return result(issuer.call(Api.join(wanted)), keys, isWitness);
     }
 
     static Result result(Schemas.Joined joined, KeyPair keys, boolean isWitness) {

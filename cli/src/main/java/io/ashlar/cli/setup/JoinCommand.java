@@ -1,5 +1,6 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.JoinOutline;
 import io.ashlar.api.Schemas.RaftMember;
@@ -206,9 +207,7 @@ public final class JoinCommand implements Runnable {
         other.voters().values().forEach(raft -> urls.add(raft.replaceFirst(":[0-9]+$", port)));
         Schemas.Status status;
         try {
-            status =
-                    new ClusterClient(String.join(",", urls))
-                            .get("/v1/status", Schemas.Status.class);
+            status = new ClusterClient(String.join(",", urls)).call(Api.showStatus());
         } catch (CliException e) {
             if (!isRequired) {
                 return Optional.empty();

@@ -1,5 +1,6 @@
 package io.ashlar.cli.transfer;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
@@ -384,8 +385,7 @@ final class Import {
      * import.
      */
     private void askForHosts() {
-        String shown = "/v1/volumes/" + ClusterClient.segment(wanted.volume());
-        Schemas.Volume volume = client.get(shown, Schemas.Volume.class);
+        Schemas.Volume volume = client.call(Api.showVolume(wanted.volume()));
         boolean isSeen = volume.anyHostLun() != null || !volume.mappings().isEmpty();
         if (isSeen && volume.imported() == null) {
             String hosts =

@@ -1,5 +1,6 @@
 package io.ashlar.cli.transfer;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
@@ -142,8 +143,7 @@ public final class ImportCommand implements Runnable {
 
     private void cancelImport(String name) {
         ClusterClient client = connection.client();
-        String path = "/v1/volumes/" + ClusterClient.segment(name);
-        Schemas.Volume seen = client.get(path, Schemas.Volume.class);
+        Schemas.Volume seen = client.call(Api.showVolume(name));
         Long position = seen.imported();
         if (position == null) {
             throw CliException.failed(
@@ -152,7 +152,7 @@ public final class ImportCommand implements Runnable {
                             + "; 'ashlar volume show' shows imports");
         }
         // A volume that existed before the import has its base snapshot.
-        boolean isNew = client.get("/v1/snapshots?volume=" + ClusterClient.segment(name)).isEmpty();
+        boolean isNew = client.send(Api.listSnapshots(name, null, null, null)).json().isEmpty();
         String what =
                 "cancel the import into volume %s, which has reached %s of %s%s"
                         .formatted(
@@ -165,15 +165,12 @@ public final class ImportCommand implements Runnable {
         confirmation.change(
                 connection,
                 new Confirmation.Action(what, true),
-                "DELETE",
-                path + "/import",
-                null,
-                json ->
-                        "the import into volume "
-                                + name
-                                + (isNew
-                                        ? " is cancelled, and the volume is deleted\n"
-                                        : " is cancelled\n"));
+                Api.cancelImport(name),
+                "the import into volume "
+                        + name
+                        + (isNew
+                                ? " is cancelled, and the volume is deleted\n"
+                                : " is cancelled\n"));
     }
 
     private @Nullable Long bytes() {

@@ -1,5 +1,6 @@
 package io.ashlar.cli.transfer;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.cli.client.Confirmation;
@@ -17,13 +18,11 @@ final class ImportTarget {
     private final ClusterClient client;
     private final PrintWriter err;
     private final String volume;
-    private final String path;
 
     ImportTarget(ClusterClient client, PrintWriter err, String volume) {
         this.client = client;
         this.err = err;
         this.volume = volume;
-        this.path = "/v1/volumes/" + ClusterClient.segment(volume) + "/import";
     }
 
     static long wholeBlocks(long bytes) {
@@ -59,7 +58,7 @@ final class ImportTarget {
 
     /** A dry run: checks the start of the import, not its data. */
     Import.Result tried(Schemas.BeginImport request) {
-        JsonNode answer = client.change("POST", path + "?dryRun=true", request);
+        JsonNode answer = client.send(Api.beginImport(volume, request).dryRun()).json();
         String what =
                 request.base() == null
                         ? "make volume " + volume
@@ -74,9 +73,7 @@ final class ImportTarget {
     Schemas.Import begin(Schemas.BeginImport first) {
         Schemas.BeginImport request = first;
         while (true) {
-            Schemas.Import begun =
-                    ClusterClient.convert(
-                            client.change("POST", path, request), Schemas.Import.class);
+            Schemas.Import begun = client.call(Api.beginImport(volume, request));
             if (begun.isReady()) {
                 return begun;
             }
@@ -94,7 +91,7 @@ final class ImportTarget {
     }
 
     VolumeWriter writer(Schemas.Import begun, Progress progress) {
-        return new VolumeWriter(new RetryingClient(client), path, begun, progress);
+        return new VolumeWriter(new RetryingClient(client), volume, begun, progress);
     }
 
     /**
@@ -102,13 +99,13 @@ final class ImportTarget {
      */
     Import.Result finish(Schemas.FinishImport request, String name, String summary) {
         return new Import.Result(
-                client.change("POST", path + "/finish", request),
+                client.send(Api.finishImport(volume, request)).json(),
                 "volume %s has what %s brought: %s%n".formatted(volume, name, summary));
     }
 
     void cancel() {
         try {
-            client.change("DELETE", path, null);
+            client.send(Api.cancelImport(volume));
         } catch (CliException e) {
             printResumeHint();
             throw e;

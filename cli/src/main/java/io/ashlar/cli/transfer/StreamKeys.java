@@ -1,5 +1,6 @@
 package io.ashlar.cli.transfer;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.ClusterClient;
 import io.ashlar.common.crypt.KeyId;
@@ -16,9 +17,7 @@ public final class StreamKeys {
     private StreamKeys() {}
 
     public static StreamKey create(ClusterClient client) {
-        Schemas.StreamKey made =
-                ClusterClient.convert(
-                        client.change("POST", "/v1/stream-keys", null), Schemas.StreamKey.class);
+        Schemas.StreamKey made = client.call(Api.makeStreamKey());
         KeyId id = new KeyId(Long.parseUnsignedLong(made.key(), 16));
         Payload box = Payload.of(Base64.getDecoder().decode(made.sealed()));
         return new StreamKey(secret(made), new Sealed(id, box));
@@ -32,10 +31,7 @@ public final class StreamKeys {
                 new Schemas.OpenStreamKey(
                         sealed.key().toString(),
                         Base64.getEncoder().encodeToString(sealed.box().toByteArray()));
-        return secret(
-                ClusterClient.convert(
-                        client.change("POST", "/v1/stream-keys/open", request),
-                        Schemas.StreamKey.class));
+        return secret(client.call(Api.openStreamKey(request)));
     }
 
     private static Secret secret(Schemas.StreamKey answer) {

@@ -1,5 +1,6 @@
 package io.ashlar.cli.transfer;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.common.CliException;
@@ -8,6 +9,7 @@ import io.ashlar.common.data.Payload;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -27,8 +29,8 @@ final class VolumeWriter implements AutoCloseable {
     private record Piece(long end, long bytes, Future<?> written) {}
 
     private final RetryingClient client;
-    private final String path;
-    private final String stream;
+    private final String volume;
+    private final UUID stream;
     private final long start;
     private final Progress progress;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -37,10 +39,10 @@ final class VolumeWriter implements AutoCloseable {
     /** Progress is recorded after the first piece, so that short imports show it too. */
     private long notedNanos = System.nanoTime() - NOTE.toNanos();
 
-    VolumeWriter(RetryingClient client, String path, Schemas.Import begun, Progress progress) {
+    VolumeWriter(RetryingClient client, String volume, Schemas.Import begun, Progress progress) {
         this.client = client;
-        this.path = path;
-        this.stream = "?stream=" + begun.stream();
+        this.volume = volume;
+        this.stream = begun.stream();
         this.start = begun.position();
         this.progress = progress;
     }
@@ -50,26 +52,19 @@ final class VolumeWriter implements AutoCloseable {
                 offset,
                 data.length(),
                 data.length(),
-                () -> client.write(path + "/data" + stream + "&offset=" + offset, data));
+                () -> {
+                    byte[] body = data.toByteArray();
+                    String checksum = RetryingClient.checksum(body);
+                    client.send(Api.writeImport(volume, body, stream, offset, null, checksum));
+                });
     }
 
     void zeros(long offset, long length) {
         for (long at = offset; at < offset + length; at += ZEROS_MAX) {
             long from = at;
             long bytes = Math.min(ZEROS_MAX, offset + length - at);
-            submit(
-                    from,
-                    bytes,
-                    0,
-                    () ->
-                            client.put(
-                                    path
-                                            + "/data"
-                                            + stream
-                                            + "&offset="
-                                            + from
-                                            + "&length="
-                                            + bytes));
+            var zeroing = Api.writeImport(volume, null, stream, from, bytes, null);
+            submit(from, bytes, 0, () -> client.send(zeroing));
         }
     }
 
@@ -99,7 +94,7 @@ final class VolumeWriter implements AutoCloseable {
         progress.at(piece.end(), piece.bytes());
         if (System.nanoTime() - notedNanos > NOTE.toNanos()) {
             notedNanos = System.nanoTime();
-            client.put(path + "/position" + stream + "&position=" + piece.end());
+            client.send(Api.noteImport(volume, stream, piece.end()));
         }
     }
 

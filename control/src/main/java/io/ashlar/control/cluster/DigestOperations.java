@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** This node's own digests of a group's chunks, so that replicas can be compared. */
 public final class DigestOperations {
-    public static final int CHUNKS_MAX = 4096;
     private static final int TIMEOUT_SECONDS = 60;
 
     private final ControlAccess control;

@@ -137,6 +137,18 @@ public final class JobOperations {
                                         "list the volumes with 'ashlar volume list'")));
     }
 
+    public Schemas.Job pause(String job) {
+        return change(job, JobCommand.ChangeJob.Wish.PAUSE);
+    }
+
+    public Schemas.Job resume(String job) {
+        return change(job, JobCommand.ChangeJob.Wish.RESUME);
+    }
+
+    public Schemas.Job cancel(String job) {
+        return change(job, JobCommand.ChangeJob.Wish.CANCEL);
+    }
+
     public Schemas.Job change(String text, JobCommand.ChangeJob.Wish wish) {
         control.submit(new JobCommand.ChangeJob(show(text).id(), wish, stamps.now()));
         return show(control.newest(), text);

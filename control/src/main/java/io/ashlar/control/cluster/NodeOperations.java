@@ -37,10 +37,10 @@ public final class NodeOperations {
     }
 
     /** Sets a node's administrative state, and returns the node. */
-    public Schemas.Node setState(String text, @Nullable String state) {
-        AdminState setState = adminState(state);
+    public Schemas.Node setState(String text, Schemas.NodeState request) {
+        AdminState state = adminState(request.state());
         NodeRecord node = Lookup.node(control.current(), text);
-        control.submit(new ClusterCommand.SetAdminState(node.id(), setState, stamps.now()));
+        control.submit(new ClusterCommand.SetAdminState(node.id(), state, stamps.now()));
         return cluster.node(text);
     }
 

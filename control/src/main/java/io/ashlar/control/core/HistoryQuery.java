@@ -10,8 +10,6 @@ package io.ashlar.control.core;
 public record HistoryQuery(Kind kind, long id, long fromSeconds, int stepSeconds, int steps) {
     public static final int MINUTE_SECONDS = 60;
     public static final int HOUR_SECONDS = 3600;
-    public static final int STEP_SECONDS_MAX = 24 * HOUR_SECONDS;
-    public static final int STEPS_MAX = 1500;
 
     /** The raw capacity, or the I/O of all volumes, of a pool or of a volume. */
     public enum Kind {

@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The slowest recent commands of hosts, from the logs of all nodes. */
 public final class SlowestOperations {
-    public static final int SECONDS_MAX = 900;
-    public static final int ROWS_MAX = 500;
 
     private final ControlAccess control;
     private final LocalNode local;

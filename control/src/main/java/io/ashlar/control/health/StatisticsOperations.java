@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * difference.
  */
 public final class StatisticsOperations {
-    public static final int SECONDS_MAX = 30;
     private static final double NANOS_PER_MILLI = 1e6;
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -179,6 +178,10 @@ public final class StatisticsOperations {
         return control.newestKnown().nodes().values().stream()
                 .filter(n -> !n.id().equals(self))
                 .toList();
+    }
+
+    public Schemas.OwnerCounts local(boolean isBrief) {
+        return isBrief ? localBrief() : local();
     }
 
     /** A small part of the size of {@link #local}: no idle volumes, no stages, and one bucket. */

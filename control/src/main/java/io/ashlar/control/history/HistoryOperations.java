@@ -4,6 +4,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
+import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.HistoryQuery;
 import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
@@ -16,21 +17,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the history. Any server may have been a voter, so all are asked, and each step comes from
  * the one that knows most of it. Needs no leader.
  */
 public final class HistoryOperations {
-    public static final int SKIP_MAX = 10_000;
-
-    /**
-     * The steps that a request wants.
-     *
-     * @param skip how many of the newest steps are left out
-     */
-    public record Range(int stepSeconds, int steps, int skip) {}
-
     private record Merged(HistoryQuery query, SortedMap<Long, Sums> steps, List<String> warnings) {
         String from() {
             return Timestamps.of(query.fromSeconds() * 1000);
@@ -57,25 +50,30 @@ public final class HistoryOperations {
         this.peers = peers;
     }
 
-    public Schemas.IoHistory cluster(Range range) {
-        return io(HistoryQuery.Kind.CLUSTER, 0, range);
+    public Schemas.IoHistory cluster(int step, int steps, int skip) {
+        return io(HistoryQuery.Kind.CLUSTER, 0, step, steps, skip);
     }
 
-    public Schemas.IoHistory pool(String name, Range range) {
-        return io(HistoryQuery.Kind.POOL, Lookup.pool(control.newestKnown(), name).id(), range);
+    public Schemas.IoHistory pool(String name, int step, int steps, int skip) {
+        return io(
+                HistoryQuery.Kind.POOL,
+                Lookup.pool(control.newestKnown(), name).id(),
+                step,
+                steps,
+                skip);
     }
 
-    public Schemas.IoHistory volume(String name, Range range) {
+    public Schemas.IoHistory volume(String name, int step, int steps, int skip) {
         VolumeId id = Lookup.volume(control.newestKnown(), name).id();
-        return io(HistoryQuery.Kind.VOLUME, id.value(), range);
+        return io(HistoryQuery.Kind.VOLUME, id.value(), step, steps, skip);
     }
 
-    public Schemas.CapacityHistory capacity(Range range) {
-        Merged merged = read(HistoryQuery.Kind.CAPACITY, 0, range);
+    public Schemas.CapacityHistory capacity(int step, int steps, int skip) {
+        Merged merged = read(HistoryQuery.Kind.CAPACITY, 0, step, steps, skip);
         return new Schemas.CapacityHistory(
                 merged.from(),
                 merged.to(),
-                range.stepSeconds(),
+                step,
                 merged.points((time, sums) ->
                         new Schemas.CapacityPoint(
                                 time,
@@ -85,12 +83,26 @@ public final class HistoryOperations {
                 merged.warnings());
     }
 
-    private Schemas.IoHistory io(HistoryQuery.Kind kind, long id, Range range) {
-        Merged merged = read(kind, id, range);
+    /** What this node has recorded, for another node. */
+    public Schemas.LocalHistory local(
+            @Nullable String kind, long id, long from, int step, int steps) {
+        var kinds = List.of(HistoryQuery.Kind.values());
+        HistoryQuery.Kind known =
+                kinds.stream()
+                        .filter(each -> each.name().equals(kind))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                ControlException.invalid(
+                                        "'kind' is missing or unknown", "give one of " + kinds));
+        return local.history(new HistoryQuery(known, id, from, step, steps));
+    }
+
+    private Schemas.IoHistory io(HistoryQuery.Kind kind, long id, int step, int steps, int skip) {
+        Merged merged = read(kind, id, step, steps, skip);
         return new Schemas.IoHistory(
                 merged.from(),
                 merged.to(),
-                range.stepSeconds(),
+                step,
                 merged.points((time, sums) ->
                         new Schemas.IoPoint(
                                 time,
@@ -109,11 +121,14 @@ public final class HistoryOperations {
                 commands == 0 ? null : Math.rint(sums.get(first + Sums.MICROS) / commands) / 1000);
     }
 
-    private Merged read(HistoryQuery.Kind kind, long id, Range range) {
-        int step = range.stepSeconds();
+    /**
+     * @param step in seconds
+     * @param skip how many of the newest steps are left out
+     */
+    private Merged read(HistoryQuery.Kind kind, long id, int step, int steps, int skip) {
         long lastMinute = control.env().millis() / 1000 - HistoryQuery.MINUTE_SECONDS;
-        long first = Math.floorDiv(lastMinute, step) + 1 - range.skip() - range.steps();
-        var query = new HistoryQuery(kind, id, Math.max(0, first * step), step, range.steps());
+        long first = Math.floorDiv(lastMinute, step) + 1 - skip - steps;
+        var query = new HistoryQuery(kind, id, Math.max(0, first * step), step, steps);
 
         NodeId self = local.self().node();
         List<NodeRecord> others =
@@ -122,11 +137,11 @@ public final class HistoryOperations {
                 new TreeMap<>(peers.history(others, query));
         answers.put(self, local.history(query));
 
-        SortedMap<Long, Sums> steps = new TreeMap<>();
+        SortedMap<Long, Sums> merged = new TreeMap<>();
         List<String> warnings = new ArrayList<>();
         answers.forEach((node, answer) -> {
             for (Schemas.HistorySums each : answer.steps()) {
-                steps.merge(each.seconds(), new Sums(each.sums()), Sums::orFuller);
+                merged.merge(each.seconds(), new Sums(each.sums()), Sums::orFuller);
             }
             if (answer.problem() != null) {
                 warnings.add("node " + node.value() + " " + answer.problem());
@@ -137,13 +152,13 @@ public final class HistoryOperations {
                         .filter(node -> !answers.containsKey(node.id()))
                         .map(node -> Integer.toString(node.id().value()))
                         .toList();
-        if (!silent.isEmpty() && steps.size() < range.steps()) {
+        if (!silent.isEmpty() && merged.size() < steps) {
             warnings.add(
                     "points may be missing: no history came from %s %s"
                             .formatted(
                                     silent.size() == 1 ? "node" : "nodes",
                                     String.join(", ", silent)));
         }
-        return new Merged(query, steps, ProjectContext.project().isEmpty() ? warnings : List.of());
+        return new Merged(query, merged, ProjectContext.project().isEmpty() ? warnings : List.of());
     }
 }

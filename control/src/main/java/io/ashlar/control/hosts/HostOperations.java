@@ -110,19 +110,22 @@ public final class HostOperations {
     }
 
     /** Answers a fence only when none of the host's I/O can take effect any more. */
-    public Schemas.Host fence(String host, boolean isFenced) {
+    public Schemas.Host fence(String host) {
         String name = InitiatorName.parse(host);
-        control.submit(new HostCommand.FenceHost(name, isFenced));
-        if (isFenced) {
-            control.current();
-            // All volumes that it may have seen; an unmap that ended with not_fenced must be
-            // repeated.
-            var volumes = new TreeSet<>(mappedTo(name));
-            control.unfiltered().volumes().values().stream()
-                    .filter(volume -> volume.anyHostLun() >= 0)
-                    .forEach(volume -> volumes.add(volume.id()));
-            unmapping.fence(volumes, "the host is marked as fenced, but its I/O");
-        }
+        control.submit(new HostCommand.FenceHost(name, true));
+        control.current();
+        // All volumes that it may have seen; an unmap that ended with not_fenced must be repeated.
+        var volumes = new TreeSet<>(mappedTo(name));
+        control.unfiltered().volumes().values().stream()
+                .filter(volume -> volume.anyHostLun() >= 0)
+                .forEach(volume -> volumes.add(volume.id()));
+        unmapping.fence(volumes, "the host is marked as fenced, but its I/O");
+        return show(name);
+    }
+
+    public Schemas.Host unfence(String host) {
+        String name = InitiatorName.parse(host);
+        control.submit(new HostCommand.FenceHost(name, false));
         return show(name);
     }
 

@@ -58,7 +58,15 @@ public final class ProjectOperations {
         return show(name);
     }
 
-    public Schemas.Project assign(String name, String host, boolean isMember) {
+    public Schemas.Project addHost(String name, String host) {
+        return assign(name, host, true);
+    }
+
+    public Schemas.Project removeHost(String name, String host) {
+        return assign(name, host, false);
+    }
+
+    private Schemas.Project assign(String name, String host, boolean isMember) {
         control.submit(new ProjectCommand.AssignHost(name, InitiatorName.parse(host), isMember));
         return show(name);
     }

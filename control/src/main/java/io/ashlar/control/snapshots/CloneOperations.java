@@ -45,6 +45,11 @@ public final class CloneOperations {
         this.barriers = barriers;
     }
 
+    /** Clones the volume as it is now. */
+    public Creation.Result<Schemas.Volume> clone(String volume, Schemas.CloneVolume request) {
+        return clone(volume, null, request);
+    }
+
     public Creation.Result<Schemas.Volume> clone(
             String volume, @Nullable String snapshot, Schemas.CloneVolume request) {
         String name = request.name();

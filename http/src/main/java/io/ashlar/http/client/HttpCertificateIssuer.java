@@ -1,5 +1,6 @@
 package io.ashlar.http.client;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.ApiClient;
 import io.ashlar.api.Request;
 import io.ashlar.api.Response;
@@ -44,7 +45,8 @@ public record HttpCertificateIssuer(
                         Pem.of(key),
                         former.map(Pem::of).orElse(null),
                         lifetime.toSeconds());
-        var request = new Request("POST", "/v1/witness-certificates", wanted, TIMEOUT);
+        var call = Api.renewWitnessCertificate(wanted);
+        var request = new Request(call, TIMEOUT);
         StringJoiner problems = new StringJoiner(", ").setEmptyValue("none is known");
         try (ApiClient client = new ApiClient(trust.context(), TIMEOUT)) {
             for (HostPort server : servers.get()) {
@@ -52,8 +54,7 @@ public record HttpCertificateIssuer(
                     URI uri = URI.create("https://" + server);
                     Response response = client.send(uri, request, TIMEOUT, RESPONSE_BYTES_MAX);
                     if (response.isSuccess()) {
-                        return Pem.certificate(
-                                response.as(Schemas.WitnessCertificate.class).certificate());
+                        return Pem.certificate(response.resultOf(call).certificate());
                     }
                     problems.add(
                             server

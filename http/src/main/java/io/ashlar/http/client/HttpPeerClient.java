@@ -1,7 +1,8 @@
 package io.ashlar.http.client;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.ApiClient;
-import io.ashlar.api.ClientJson;
+import io.ashlar.api.Call;
 import io.ashlar.api.Request;
 import io.ashlar.api.Response;
 import io.ashlar.api.Schemas;
@@ -31,7 +32,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /** Requests to the API of a peer cluster, spread over its nodes. Thread-safe. */
@@ -79,20 +79,18 @@ public final class HttpPeerClient implements PeerClient {
 
     @Override
     public void pair(Schemas.PeerPairing pairing) {
-        send("/v1/peer/pairing", pairing, shortRequests, SHORT_TIMEOUT);
+        send(Api.pairPeer(pairing), shortRequests, SHORT_TIMEOUT);
     }
 
     @Override
     public void offer(UUID mirror, Schemas.PeerOffer offer) {
-        send("/v1/peer/mirrors/" + mirror, offer, shortRequests, SHORT_TIMEOUT);
+        send(Api.offerMirror(mirror.toString(), offer), shortRequests, SHORT_TIMEOUT);
     }
 
     @Override
     public PeerReport report(UUID mirror) {
         PeerReport report =
-                parse(
-                        send("/v1/peer/mirrors/" + mirror, null, shortRequests, SHORT_TIMEOUT),
-                        PeerReport.class);
+                get(Api.readPeerReport(mirror.toString()), shortRequests, SHORT_TIMEOUT);
         if (!cluster.equals(report.cluster())) {
             throw wrongServer();
         }
@@ -101,61 +99,65 @@ public final class HttpPeerClient implements PeerClient {
 
     @Override
     public List<PeerAttributes> attributes(UUID mirror, UUID point) {
-        return List.of(
-                parse(
-                        read("/v1/peer/mirrors/" + mirror + "/points/" + point),
-                        PeerAttributes[].class));
+        return List.copyOf(read(Api.describePoint(mirror.toString(), point.toString())));
     }
 
     @Override
     public List<PeerSnapshot> snapshots(UUID mirror, UUID key) {
-        return List.of(
-                parse(
-                        read("/v1/peer/mirrors/" + mirror + "/snapshots/" + key),
-                        PeerSnapshot[].class));
-    }
-
-    private static String path(Remote volume) {
-        return "/v1/peer/mirrors/"
-                + volume.mirror()
-                + "/points/"
-                + volume.point()
-                + "/"
-                + volume.key();
+        return List.copyOf(read(Api.listMirroredSnapshots(mirror.toString(), key.toString())));
     }
 
     @Override
     public Schemas.Extents extents(Remote volume, Optional<UUID> base, long offset) {
-        return parse(
-                read(
-                        path(volume)
-                                + "/extents?offset="
-                                + offset
-                                + base.map(id -> "&base=" + id).orElse("")),
-                Schemas.Extents.class);
+        return read(
+                Api.listPointExtents(
+                        volume.mirror().toString(),
+                        volume.point().toString(),
+                        volume.key().toString(),
+                        offset,
+                        base.orElse(null)));
     }
 
     @Override
     public byte[] data(Remote volume, Window window) {
-        return read(path(volume) + "/data?ranges=" + window.text());
+        var call =
+                Api.readPoint(
+                        volume.mirror().toString(),
+                        volume.point().toString(),
+                        volume.key().toString(),
+                        window.text());
+        return send(call, reads, READ_TIMEOUT).body();
     }
 
     @Override
     public Schemas.PeerDigest digest(Remote volume, long offset) {
-        return parse(read(path(volume) + "/digest?offset=" + offset), Schemas.PeerDigest.class);
+        return read(
+                Api.digestPoint(
+                        volume.mirror().toString(),
+                        volume.point().toString(),
+                        volume.key().toString(),
+                        offset));
     }
 
-    private byte[] read(String path) {
-        return send(path, null, reads, READ_TIMEOUT);
+    private <T> T read(Call<T> call) {
+        return get(call, reads, READ_TIMEOUT);
     }
 
-    private byte[] send(String path, @Nullable Object body, Semaphore slots, Duration timeout) {
+    private <T> T get(Call<T> call, Semaphore slots, Duration timeout) {
+        try {
+            return send(call, slots, timeout).resultOf(call);
+        } catch (JacksonException _) {
+            throw wrongServer();
+        }
+    }
+
+    private Response send(Call<?> call, Semaphore slots, Duration timeout) {
         try {
             if (!slots.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw unreachable("earlier requests are still waiting");
             }
             try {
-                return sendToAny(path, body, timeout);
+                return sendToAny(call, timeout);
             } finally {
                 slots.release();
             }
@@ -165,12 +167,11 @@ public final class HttpPeerClient implements PeerClient {
         }
     }
 
-    private byte[] sendToAny(String path, @Nullable Object body, Duration timeout)
-            throws InterruptedException {
+    private Response sendToAny(Call<?> call, Duration timeout) throws InterruptedException {
         long end = clock.nanos() + timeout.toNanos();
         // The timeout for the response's headers leaves time for another node.
         Duration headers = Duration.ofSeconds(Math.min(20, timeout.toSeconds() / 2));
-        var request = new Request(body == null ? "GET" : "POST", path, body, headers).token(token);
+        var request = new Request(call, headers).token(token);
         ControlException failure = unreachable("timed out");
         for (String url : inOrder()) {
             long left = end - clock.nanos();
@@ -183,7 +184,7 @@ public final class HttpPeerClient implements PeerClient {
                                 URI.create(url), request, Duration.ofNanos(left), BODY_BYTES_MAX);
                 if (response.isSuccess()) {
                     failedNanos.remove(url);
-                    return response.body();
+                    return response;
                 }
                 failure = refusal(response);
                 if (response.status() < 500) {
@@ -215,14 +216,6 @@ public final class HttpPeerClient implements PeerClient {
                 REFUSED,
                 "peer " + name + ": " + PeerClient.printable(failure.message()),
                 PeerClient.printable(failure.remedy()));
-    }
-
-    private <T> T parse(byte[] body, Class<T> type) {
-        try {
-            return ClientJson.MAPPER.readValue(body, type);
-        } catch (JacksonException _) {
-            throw wrongServer();
-        }
     }
 
     private ControlException wrongServer() {

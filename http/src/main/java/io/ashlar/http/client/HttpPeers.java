@@ -1,5 +1,6 @@
 package io.ashlar.http.client;
 
+import io.ashlar.api.Api;
 import io.ashlar.api.ApiClient;
 import io.ashlar.api.ClientJson;
 import io.ashlar.api.Request;
@@ -51,7 +52,8 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
 
     @Override
     public Map<NodeId, Schemas.Local> ask(Collection<NodeRecord> nodes) {
-        Map<NodeId, Schemas.Local> answers = get(nodes, "/v1/local", Schemas.Local.class);
+        Map<NodeId, Schemas.Local> answers =
+                get(nodes, Api.showLocal().target(), Schemas.Local.class);
         answers.entrySet().removeIf(each -> each.getValue().node() != each.getKey().value());
         return answers;
     }
@@ -65,7 +67,7 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
     public Map<NodeId, Schemas.OwnerCounts> briefCounts(Collection<NodeRecord> nodes) {
         return get(
                 nodes,
-                "/v1/local/statistics?brief=true",
+                Api.showLocalStatistics(true).target(),
                 Schemas.OwnerCounts.class,
                 COUNTS_TIMEOUT);
     }
@@ -74,13 +76,13 @@ public final class HttpPeers implements NodeClient, AutoCloseable {
     public Map<NodeId, Schemas.LocalHistory> history(
             Collection<NodeRecord> nodes, HistoryQuery query) {
         String path =
-                "/v1/local/history?kind=%s&id=%s&from=%s&step=%s&steps=%s"
-                        .formatted(
-                                query.kind(),
+                Api.showLocalHistory(
+                                query.kind().name(),
                                 query.id(),
                                 query.fromSeconds(),
                                 query.stepSeconds(),
-                                query.steps());
+                                query.steps())
+                        .target();
         return get(nodes, path, Schemas.LocalHistory.class, HISTORY_TIMEOUT);
     }
 

@@ -1,5 +1,7 @@
 package io.ashlar.http.client;
 
+import io.ashlar.api.Api;
+import io.ashlar.api.Call;
 import io.ashlar.api.ClientJson;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
@@ -11,24 +13,23 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Requests to the other nodes' APIs. */
 public interface NodeClient extends Peers {
     /** The routes of the reports that a node gives about itself. */
     Map<Class<?>, String> REPORTS =
-            Map.of(
-                    Schemas.LocalCapacity.class,
-                    "/v1/local/capacity",
-                    Schemas.OwnerCounts.class,
-                    "/v1/local/statistics",
-                    Schemas.SlowSteps.class,
-                    "/v1/local/slowest",
-                    Schemas.QuorumReport.class,
-                    "/v1/local/quorum",
-                    Schemas.HostPaths.class,
-                    "/v1/local/paths",
-                    Schemas.JoinTokenList.class,
-                    "/v1/local/join-tokens");
+            Stream.of(
+                            Api.showLocalCapacity(),
+                            Api.showLocalStatistics(false),
+                            Api.showLocalSlowestCommands(),
+                            Api.showLocalQuorum(),
+                            Api.listLocalPaths(),
+                            Api.listLocalJoinTokens())
+                    .collect(
+                            Collectors.toUnmodifiableMap(
+                                    call -> call.result().getRawClass(), Call::target));
 
     Duration CHECK_TIMEOUT = Duration.ofSeconds(15);
 
@@ -46,14 +47,12 @@ public interface NodeClient extends Peers {
     default Map<NodeId, Schemas.FenceProof> fenceProofs(
             Collection<NodeRecord> nodes, VolumeId volume) {
         return get(
-                nodes,
-                "/v1/local/volumes/" + volume.value() + "/fence-proof",
-                Schemas.FenceProof.class);
+                nodes, Api.showLocalFenceProof(volume.value()).target(), Schemas.FenceProof.class);
     }
 
     @Override
     default Schemas.RepositoryCheck checkRepository(NodeRecord node, String repository) {
-        String path = "/v1/local/backup-repositories/" + repository + "/check";
+        String path = Api.checkLocalBackupRepository(repository).target();
         return ClientJson.MAPPER.readValue(
                 download(node, path, CHECK_TIMEOUT), Schemas.RepositoryCheck.class);
     }

@@ -1,8 +1,10 @@
 package io.ashlar.http.contract;
 
+import io.ashlar.api.Call;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlException;
 import java.lang.invoke.MethodType;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Map;
@@ -48,6 +50,12 @@ public record ApiRequest(
 
     public ApiRequest(String method, String path, Map<String, String> query, byte[] body) {
         this(method, path, query, body, Caller.UNKNOWN, "");
+    }
+
+    /** A GET from within this node. */
+    public static ApiRequest of(Call<?> call, Caller caller) {
+        String path = ApiPath.of(call.path(), URI.create(call.path()).getPath());
+        return new ApiRequest(call.method(), path, call.query(), new byte[0], caller, "");
     }
 
     /**

@@ -29,12 +29,8 @@ public record ApiResponse(
         return json(200, view);
     }
 
-    public static ApiResponse created(Object view) {
-        return json(201, view);
-    }
-
     /** A response that must not be cached or stored in the control state. */
-    public static ApiResponse secret(int status, Object view) {
+    public static <T> ApiResponse secret(int status, T view) {
         return new ApiResponse(
                 status,
                 JSON,
@@ -46,9 +42,9 @@ public record ApiResponse(
         return headers.containsKey(CACHE_CONTROL);
     }
 
-    /** 201 for a new object, and 200 for one that existed. */
-    public static ApiResponse of(Creation.Result<?> result) {
-        return json(result.isNew() ? 201 : 200, result.object());
+    /** The status says whether the object existed or is new. */
+    public static <T> ApiResponse json(int existing, int created, Creation.Result<T> result) {
+        return json(result.isNew() ? created : existing, result.object());
     }
 
     public static ApiResponse of(ControlException e) {
@@ -74,7 +70,7 @@ public record ApiResponse(
         return new ApiResponse(204, JSON, new byte[0]);
     }
 
-    public static ApiResponse json(int status, Object view) {
+    public static <T> ApiResponse json(int status, T view) {
         return new ApiResponse(status, JSON, Json.MAPPER.writeValueAsBytes(view));
     }
 }

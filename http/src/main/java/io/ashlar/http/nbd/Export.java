@@ -1,5 +1,7 @@
 package io.ashlar.http.nbd;
 
+import io.ashlar.api.Api;
+import io.ashlar.api.Call;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.Clock;
 import io.ashlar.common.data.Crc32c;
@@ -12,15 +14,12 @@ import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
 import io.ashlar.http.routes.AdminApi;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,11 +57,11 @@ final class Export {
         this.credentials = credentials;
         this.caller = authenticate();
         try {
-            api.authorize(caller, "GET", path(volume, name) + "/data");
+            api.authorize(caller, "GET", Api.readSnapshot(volume, name, null, null, null).path());
         } catch (ControlException e) {
             throw NbdException.of(ApiResponse.of(e));
         }
-        this.snapshot = json(path(volume, name), Map.of(), Schemas.Snapshot.class);
+        this.snapshot = json(Api.showSnapshot(volume, name));
     }
 
     /**
@@ -109,11 +108,7 @@ final class Export {
 
     /** The names of the volume's other snapshots. */
     List<String> otherSnapshots() throws NbdException {
-        return Stream.of(
-                        json(
-                                "/v1/snapshots",
-                                Map.of("volume", volumeOf(snapshot)),
-                                Schemas.Snapshot[].class))
+        return json(Api.listSnapshots(volumeOf(snapshot), null, null, null)).stream()
                 .filter(other -> !other.id().equals(snapshot.id()))
                 .map(Schemas.Snapshot::name)
                 .toList();
@@ -130,26 +125,17 @@ final class Export {
             throw new NbdException(NbdException.Kind.NOT_FOUND, "name the base [VOLUME@]SNAPSHOT");
         }
         String volume = Objects.requireNonNullElse(parts.group(1), volumeOf(snapshot));
-        Schemas.Snapshot base =
-                json(path(volume, parts.group(2)), Map.of(), Schemas.Snapshot.class);
-        return volumeOf(base) + "@" + Lookup.ID + base.id();
+        Schemas.Snapshot base = json(Api.showSnapshot(volume, parts.group(2)));
+        return volumeOf(base) + "@" + idOf(base);
     }
 
     /**
      * @param base the result of {@link #base}; null for the allocated extents
      */
     Schemas.Extents extents(@Nullable String base, long offset) throws NbdException {
-        Map<String, String> query =
-                new HashMap<>(
-                        Map.of(
-                                "offset",
-                                Long.toString(offset),
-                                "limit",
-                                Integer.toString(EXTENTS_PER_PAGE)));
-        if (base != null) {
-            query.put("from", base);
-        }
-        return json(path() + "/extents", query, Schemas.Extents.class);
+        return json(
+                Api.listExtents(
+                        volumeOf(snapshot), idOf(snapshot), base, offset, EXTENTS_PER_PAGE));
     }
 
     /**
@@ -158,15 +144,7 @@ final class Export {
      */
     byte[] read(long offset, int length) throws NbdException {
         ApiResponse response =
-                get(
-                        path() + "/data",
-                        Map.of(
-                                "offset",
-                                Long.toString(offset),
-                                "length",
-                                Integer.toString(length),
-                                "export",
-                                "nbd"));
+                get(Api.readSnapshot(volumeOf(snapshot), idOf(snapshot), offset, length, "nbd"));
         byte[] data = response.body();
         String checksum = HexFormat.of().toHexDigits(Crc32c.of(data, 0, data.length));
         if (data.length > 0
@@ -186,25 +164,20 @@ final class Export {
         }
     }
 
-    private <T> T json(String path, Map<String, String> query, Class<T> type) throws NbdException {
-        return Json.MAPPER.readValue(get(path, query).body(), type);
+    private <T> T json(Call<T> call) throws NbdException {
+        return Json.MAPPER.readValue(get(call).body(), call.result());
     }
 
-    private ApiResponse get(String path, Map<String, String> query) throws NbdException {
-        ApiResponse response =
-                api.handle(new ApiRequest("GET", path, query, new byte[0], caller, ""));
+    private ApiResponse get(Call<?> call) throws NbdException {
+        ApiResponse response = api.handle(ApiRequest.of(call, caller));
         if (response.status() >= 300) {
             throw NbdException.of(response);
         }
         return response;
     }
 
-    private String path() {
-        return path(volumeOf(snapshot), Lookup.ID + snapshot.id());
-    }
-
-    private static String path(String volume, String snapshot) {
-        return "/v1/volumes/" + volume + "/snapshots/" + snapshot;
+    private static String idOf(Schemas.Snapshot snapshot) {
+        return Lookup.ID + snapshot.id();
     }
 
     private static String volumeOf(Schemas.Snapshot snapshot) {

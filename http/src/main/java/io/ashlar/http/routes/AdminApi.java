@@ -12,9 +12,7 @@ import io.ashlar.http.client.NodeClient;
 import io.ashlar.http.contract.ApiPath;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.http.contract.Contract;
 import io.ashlar.http.contract.Json;
-import io.ashlar.http.routes.Routes.Route;
 import io.ashlar.http.support.BundleWriter;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +41,7 @@ public final class AdminApi {
                     "the node failed to answer, which is a bug",
                     "look at the log of the node, and report what it has of this");
 
-    private final Routes routes = new Routes();
+    private final List<Route> routes;
     private final Changes changes;
     private final Operations operations;
 
@@ -55,49 +53,35 @@ public final class AdminApi {
             Operations operations, NodeClient nodes, ObjIntConsumer<BundleWriter> diagnostics) {
         this.operations = operations;
         changes = new Changes(operations.control, operations.local);
-        AuditEvents audit = new AuditEvents(operations.control, operations.local);
-
-        routes.get("/v1/openapi.json", (r, p) -> Contract.document());
-        ClusterRoutes.add(routes, operations, nodes);
-        VolumeRoutes.add(routes, operations);
-        SnapshotRoutes.add(routes, operations);
-        TransferRoutes.add(routes, operations, audit);
-        HostRoutes.add(routes, operations);
-        BackupRoutes.add(routes, operations);
-        MirrorRoutes.add(routes, operations, audit);
-        AccessRoutes.add(routes, operations, nodes, audit);
-        HealthRoutes.add(routes, operations);
-        HistoryRoutes.add(routes, operations);
-        new AuditRoutes(operations.control).addRoutes(routes);
-        new SupportBundles(operations.control, operations.local, nodes, diagnostics, this::handle)
-                .addRoutes(routes);
+        var bundles =
+                new SupportBundles(
+                        operations.control, operations.local, nodes, diagnostics, this::handle);
+        routes = Routes.of(operations, new Handlers(operations, nodes, bundles));
     }
 
-    /** Whether the route transfers volume data or a stream key. */
-    public boolean carriesData(String method, String path) {
-        return route(method, path).filter(Route::carriesData).isPresent();
+    /** Whether the route bypasses {@link Changes}. */
+    public boolean isDirect(String method, String path) {
+        return route(method, path).filter(Route::isDirect).isPresent();
     }
 
     /** Whether the route needs no token. */
     public boolean isPublic(String method, String path) {
         return route(method, path)
-                .filter(route ->
-                        Contract.roleOf(route.method(), String.join("/", route.pattern()))
-                                .equals(Caller.ANYONE_ROLE))
+                .filter(route -> route.role().equals(Caller.ANYONE_ROLE))
                 .isPresent();
     }
 
     /** Whether the request or its response carries up to 1 MiB of volume data. */
     public boolean carriesPiece(String method, String path) {
         return route(method, path)
-                .filter(route -> route.carriesData() && route.pattern().getLast().equals("data"))
+                .filter(route -> route.isDirect() && route.pattern().getLast().equals("data"))
                 .isPresent();
     }
 
     private Optional<Route> route(String method, String path) {
         String wanted = method.equals("HEAD") ? "GET" : method;
         List<String> segments = List.of(path.split("/", -1));
-        return routes.all().stream()
+        return routes.stream()
                 .filter(route ->
                         route.method().equals(wanted)
                                 && ApiPath.match(route.pattern(), segments) != null)
@@ -112,9 +96,8 @@ public final class AdminApi {
     private void authorize(Caller caller, Route route) {
         if (operations.authenticator.isPresent() || caller.grant() instanceof Caller.OfPeer) {
             operations.authenticator.ifPresent(secure -> secure.checkNotRevoked(caller));
-            String path = String.join("/", route.pattern());
-            caller.checkAllowed(Contract.roleOf(route.method(), path));
-            if (!caller.project().isEmpty() && !Contract.admitsProjects(route.method(), path)) {
+            caller.checkAllowed(route.role());
+            if (!caller.project().isEmpty() && !route.admitsProjects()) {
                 throw ControlException.forbidden(
                         "this concerns the whole cluster, and the token is limited to project "
                                 + caller.project(),
@@ -125,9 +108,7 @@ public final class AdminApi {
 
     /** Every route as {@code METHOD /path}, for documentation and its test. */
     List<String> routes() {
-        return routes.all().stream()
-                .map(r -> r.method() + " " + String.join("/", r.pattern()))
-                .toList();
+        return routes.stream().map(Route::toString).toList();
     }
 
     public Operations operations() {
@@ -164,7 +145,7 @@ public final class AdminApi {
         List<String> segments = List.of(request.path().split("/", -1));
         String method = request.method().equals("HEAD") ? "GET" : request.method();
         TreeSet<String> methods = new TreeSet<>();
-        for (Route route : routes.all()) {
+        for (Route route : routes) {
             Map<String, String> parameters = ApiPath.match(route.pattern(), segments);
             if (parameters == null) {
                 continue;
@@ -172,13 +153,13 @@ public final class AdminApi {
             if (route.method().equals(method)) {
                 authorize(request.caller(), route);
                 checkInput(route, request);
-                var path = new Routes.PathParameters(parameters);
+
                 Supplier<ApiResponse> handler =
                         () ->
                                 ProjectContext.call(
                                         request.caller().project(),
-                                        () -> run(route, request, path));
-                return method.equals("GET") || route.carriesData()
+                                        () -> run(route, request, parameters));
+                return method.equals("GET") || route.isDirect()
                         ? handler.get()
                         : changes.handle(request, handler);
             }
@@ -206,7 +187,7 @@ public final class AdminApi {
                 405, ApiResponse.JSON, Json.MAPPER.writeValueAsBytes(failure), allow);
     }
 
-    private static ApiResponse run(Route route, ApiRequest request, Routes.PathParameters path) {
+    private static ApiResponse run(Route route, ApiRequest request, Map<String, String> path) {
         try {
             return route.handler().handle(request, path);
         } catch (StorageException e) {
@@ -223,17 +204,14 @@ public final class AdminApi {
         if (route.method().equals("GET")) {
             return;
         }
-        String path = String.join("/", route.pattern());
-        if (request.hasBody()
-                && !route.carriesData()
-                && !Contract.takesBody(route.method(), path)) {
+        if (request.hasBody() && !route.isDirect() && !route.takesBody()) {
             throw ControlException.invalid(
                     "this operation takes no body, and nothing was done",
                     "leave the body out; options such as dryRun go into the query");
         }
         if (!request.query().isEmpty()) {
-            Set<String> known = new HashSet<>(Contract.queryOf(route.method(), path));
-            if (!route.carriesData()) {
+            Set<String> known = new HashSet<>(route.query());
+            if (!route.isDirect()) {
                 known.add(DRY_RUN); // a handler without a dry run rejects it
             }
             request.checkQuery(known);

@@ -1,10 +1,14 @@
 package io.ashlar.http.routes;
 
+import io.ashlar.api.Schemas;
 import io.ashlar.common.ByteSize;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.http.contract.ApiPath;
 import io.ashlar.http.contract.Contract;
 import io.ashlar.http.contract.Json;
+import io.ashlar.metadata.access.AuditEntry;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -154,5 +158,19 @@ final class AuditSummary {
             }
         }
         return List.copyOf(templates);
+    }
+
+    static Schemas.Audit view(AuditEntry entry) {
+        String detail = withoutNames(entry.detail());
+        return new Schemas.Audit(
+                entry.index(),
+                Instant.ofEpochMilli(entry.millis()).truncatedTo(ChronoUnit.SECONDS).toString(),
+                entry.user().isEmpty() ? null : entry.user(),
+                entry.address(),
+                entry.node().value(),
+                entry.action(),
+                detail.isEmpty() ? null : detail,
+                entry.token().isEmpty() ? null : entry.token(),
+                of(entry.action(), entry.detail()));
     }
 }

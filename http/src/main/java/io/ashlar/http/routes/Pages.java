@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -22,10 +23,18 @@ final class Pages {
 
     private Pages() {}
 
+    static <T> ApiResponse numbered(ApiRequest request, List<T> all, ToLongFunction<T> key) {
+        return of(request, all, key::applyAsLong, Long::valueOf);
+    }
+
+    static <T> ApiResponse named(ApiRequest request, List<T> all, Function<T, String> key) {
+        return of(request, all, key, name -> name);
+    }
+
     /**
      * @param key unique per item; pages are sorted by it
      */
-    static <T, K extends Comparable<K>> ApiResponse of(
+    private static <T, K extends Comparable<K>> ApiResponse of(
             ApiRequest request, List<T> all, Function<T, K> key, Function<String, K> parse) {
         String after = request.query("after");
         if (request.query("limit") == null && after == null) {

@@ -1,6 +1,9 @@
 package io.ashlar.http.routes;
 
+import io.ashlar.api.Api;
+import io.ashlar.api.Call;
 import io.ashlar.common.NodeId;
+import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalNode;
@@ -44,31 +47,31 @@ public final class SupportBundles {
 
     private static final Executor THREADS = task -> Thread.ofVirtual().name("bundle").start(task);
 
-    /** Resources under {@code /v1/}. None of them holds a secret. */
-    private static final List<String> STATE =
+    /** Each becomes a file with the name of its resource. None of them holds a secret. */
+    private static final List<Call<?>> STATE =
             List.of(
-                    "status",
-                    "health",
-                    "settings",
-                    "capacity",
-                    "placement-groups",
-                    "scrub",
-                    "jobs",
-                    "trash",
-                    "snapshots",
-                    "schedules",
-                    "backup-repositories",
-                    "backup-policies",
-                    "restores",
-                    "mirror-peers",
-                    "mirrors",
-                    "hosts",
-                    "host-groups",
-                    "keys",
-                    "statistics",
-                    "slowest",
-                    "events",
-                    "audit");
+                    Api.showStatus(),
+                    Api.showHealth(),
+                    Api.showSettings(),
+                    Api.showCapacity(null),
+                    Api.listPlacementGroups(),
+                    Api.showScrubs(),
+                    Api.listJobs(),
+                    Api.listTrash(),
+                    Api.listSnapshots(null, null, null, null),
+                    Api.listSchedules(),
+                    Api.listBackupRepositories(),
+                    Api.listBackupPolicies(),
+                    Api.listRestores(),
+                    Api.listMirrorPeers(),
+                    Api.listMirrors(),
+                    Api.listHosts(),
+                    Api.listHostGroups(),
+                    Api.listKeys(),
+                    Api.listStatistics(null),
+                    Api.listSlowestCommands(null, null),
+                    Api.listEvents(),
+                    Api.listAudit(4096));
 
     private final ControlAccess control;
     private final LocalNode local;
@@ -90,11 +93,6 @@ public final class SupportBundles {
         this.api = api;
     }
 
-    public void addRoutes(Routes routes) {
-        routes.raw("GET", "/v1/support-bundle", (r, p) -> ofCluster());
-        routes.raw("GET", "/v1/local/support-bundle", (r, p) -> ofThisNode(r));
-    }
-
     ApiResponse ofThisNode(ApiRequest request) {
         return zip(part(request.query("logBytes", 1, LOG_BYTES_MAX, LOG_BYTES_MAX)), Map.of());
     }
@@ -103,7 +101,7 @@ public final class SupportBundles {
         BundleWriter part = new BundleWriter();
         diagnostics.accept(part, logBytes);
         part.add("metrics.txt", local.metrics());
-        part.add("local.json", read("local"));
+        part.add("local.json", read(Api.showLocal()));
         return part.finish();
     }
 
@@ -122,7 +120,8 @@ public final class SupportBundles {
     private ApiResponse collect() {
         SortedMap<Integer, CompletableFuture<byte[]>> parts = askNodes();
         SortedMap<String, CompletableFuture<String>> state = new TreeMap<>();
-        STATE.forEach(resource -> state.put(resource, start(() -> read(resource))));
+        STATE.forEach(
+                call -> state.put(call.path().replaceFirst(".*/", ""), start(() -> read(call))));
 
         BundleWriter bundle = new BundleWriter();
         state.forEach((resource, json) -> {
@@ -156,7 +155,7 @@ public final class SupportBundles {
         parts.put(self.value(), start(() -> part(logBytes)));
         for (NodeRecord node : nodes) {
             if (!node.id().equals(self)) {
-                String path = "/v1/local/support-bundle?logBytes=" + logBytes;
+                String path = Api.makeLocalSupportBundle(logBytes).target();
                 parts.put(node.id().value(), start(() -> peers.download(node, path, TIMEOUT)));
             }
         }
@@ -169,9 +168,8 @@ public final class SupportBundles {
     }
 
     /** This node's API response from its local view, or the error body. */
-    private String read(String resource) {
-        Map<String, String> query = resource.equals("audit") ? Map.of("limit", "4096") : Map.of();
-        var request = new ApiRequest("GET", "/v1/" + resource, query, new byte[0]);
+    private String read(Call<?> call) {
+        var request = ApiRequest.of(call, Caller.UNKNOWN);
         ApiResponse response = ControlAccess.withoutBarriers(() -> api.apply(request));
         return new String(response.body(), StandardCharsets.UTF_8);
     }

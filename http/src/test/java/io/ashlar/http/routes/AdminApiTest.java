@@ -255,7 +255,7 @@ class AdminApiTest extends ApiFixture {
         for (String route : api.routes()) {
             String[] words = route.split(" ");
             String path = words[1].replaceAll("\\{volume}", "db").replaceAll("\\{[^}]*}", "1");
-            if (!words[0].equals("GET") && !api.carriesData(words[0], path)) {
+            if (!words[0].equals("GET") && !api.isDirect(words[0], path)) {
                 assertThat(send(words[0], path, "{\"dryRun\": true}").status())
                         .as(route)
                         .isEqualTo(400);

@@ -76,7 +76,7 @@ class AuditSummaryTest extends ApiFixture {
     void everyAuditedChangeHasATemplate() {
         for (String route : routes()) {
             String[] parts = route.split(" ", 2);
-            if (!parts[0].equals("GET") && !api.carriesData(parts[0], parts[1])) {
+            if (!parts[0].equals("GET") && !api.isDirect(parts[0], parts[1])) {
                 var operation =
                         Contract.document()
                                 .path("paths")

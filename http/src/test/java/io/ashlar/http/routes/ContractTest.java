@@ -5,15 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.api.Schemas;
 import io.ashlar.http.contract.Contract;
 import io.ashlar.http.contract.Json;
+import io.ashlar.security.Secrets;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.ParseOptions;
+import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
 import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -39,6 +46,76 @@ class ContractTest {
                         .readContents(Json.MAPPER.writeValueAsString(DOCUMENT), null, options);
         assertThat(result.getMessages()).isEmpty();
         assertThat(result.getOpenAPI().getPaths()).hasSameSizeAs(DOCUMENT.path("paths"));
+    }
+
+    /** Protects callers who compare versions: the version rises when a path or a schema changes. */
+    @Test
+    void theVersionRisesWithThePathsAndSchemas() throws IOException {
+        String digest =
+                Secrets.hash(
+                        structure(DOCUMENT.path("paths")) + structure(DOCUMENT.path("components")));
+        List<String> history =
+                Files.readAllLines(Path.of("src/test/resources/contract-versions.txt")).stream()
+                        .filter(line -> !line.startsWith("#"))
+                        .toList();
+        assertThat(history.getLast())
+                .as("raise info.version in openapi.yaml, and append it to contract-versions.txt")
+                .isEqualTo(DOCUMENT.at("/info/version").asString() + " " + digest);
+        assertThat(history.stream().map(line -> line.split(" ")[0]))
+                .doesNotHaveDuplicates()
+                .isSortedAccordingTo(Comparator.comparing(ModuleDescriptor.Version::parse));
+    }
+
+    /** A part of the document without its prose, and with sorted keys. */
+    private static String structure(JsonNode node) {
+        if (!node.isObject()) {
+            return node.isArray()
+                    ? node.valueStream().map(ContractTest::structure).toList().toString()
+                    : node.toString();
+        }
+        Map<String, String> fields = new TreeMap<>();
+        node.forEachEntry((key, value) -> {
+            if (value.isObject() || !key.matches("summary|description|x-ashlar-(verbs|audit)")) {
+                fields.put(key, structure(value));
+            }
+        });
+        return fields.toString();
+    }
+
+    /**
+     * Protects handlers and clients, whose arguments are all text: they come in the path's order.
+     */
+    @Test
+    void pathParametersAreDeclaredInTheirOrder() {
+        DOCUMENT.path("paths")
+                .forEachEntry((path, item) -> {
+                    for (String method : METHODS.stream().filter(item::has).toList()) {
+                        var declared =
+                                Stream.of(item, item.path(method))
+                                        .flatMap(each -> each.path("parameters").valueStream())
+                                        .map(each ->
+                                                each.has("$ref")
+                                                        ? DOCUMENT.at(
+                                                                each.path("$ref")
+                                                                        .asString()
+                                                                        .substring(1))
+                                                        : each)
+                                        .filter(each -> each.path("in").asString().equals("path"))
+                                        .map(each -> "{" + each.path("name").asString() + "}");
+                        assertThat(declared)
+                                .as("%s %s", method, path)
+                                .containsExactlyElementsOf(
+                                        Stream.of(path.split("/"))
+                                                .filter(each -> each.startsWith("{"))
+                                                .toList());
+                    }
+                });
+    }
+
+    /** Protects callers: the served document says nothing of the node's code. */
+    @Test
+    void theServedDocumentNamesNoHandlers() {
+        assertThat(DOCUMENT.toString()).doesNotContain("x-ashlar-handler", "x-ashlar-common");
     }
 
     /** Protects callers: each route is in the document, and nothing else is. */

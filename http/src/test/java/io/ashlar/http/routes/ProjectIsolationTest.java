@@ -231,7 +231,12 @@ class ProjectIsolationTest extends ProjectFixture {
             compare(new Call(operation.method(), operation.path(), ""));
             return;
         }
-        if (!Contract.admitsProjects(operation.method(), operation.path())) {
+        if (!Contract.document()
+                .path("paths")
+                .path(operation.path())
+                .path(operation.method().toLowerCase(Locale.ROOT))
+                .path("x-ashlar-projects")
+                .asBoolean(false)) {
             use(shared);
             assertRefused(
                     call(token, operation.method(), path(operation, own), ""), 403, "forbidden");

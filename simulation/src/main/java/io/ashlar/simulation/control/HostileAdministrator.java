@@ -577,7 +577,9 @@ final class HostileAdministrator {
         send(
                 "make " + state,
                 node,
-                api -> api.nodes.setState(Integer.toString(node.value()), state));
+                api ->
+                        api.nodes.setState(
+                                Integer.toString(node.value()), new Schemas.NodeState(state)));
     }
 
     private void createPool(String pool, int replicas) {

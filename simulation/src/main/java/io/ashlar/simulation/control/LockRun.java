@@ -321,7 +321,10 @@ public final class LockRun {
                 insist(
                         site,
                         "uncordon " + node,
-                        api -> api.nodes.setState(Integer.toString(node.value()), "ACTIVE"));
+                        api ->
+                                api.nodes.setState(
+                                        Integer.toString(node.value()),
+                                        new Schemas.NodeState("ACTIVE")));
             }
         }
         for (var each : Objects.requireNonNull(invariants.get(site)).locked()) {

@@ -241,7 +241,7 @@ class HistoryApiTest extends ApiFixture {
         var operations = new HistoryOperations(control, new FakeLocal(), peers);
         millis += 60_000;
 
-        Schemas.IoHistory merged = operations.volume("db", new HistoryOperations.Range(3600, 3, 0));
+        Schemas.IoHistory merged = operations.volume("db", 3600, 3, 0);
 
         assertThat(Instant.parse(merged.to()).getEpochSecond()).isEqualTo(START + 3600);
         assertThat(merged.points())

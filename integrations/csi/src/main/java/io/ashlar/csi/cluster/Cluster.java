@@ -1,12 +1,14 @@
 package io.ashlar.csi.cluster;
 
+import io.ashlar.api.Api;
+import io.ashlar.api.Call;
+import io.ashlar.api.ClientJson;
 import io.ashlar.api.Schemas;
 import io.ashlar.csi.model.Portal;
 import io.ashlar.csi.model.Protocol;
 import io.ashlar.csi.model.SnapshotId;
 import io.ashlar.csi.rpc.CsiException;
 import io.grpc.Status.Code;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.DeserializationFeature;
 
 /**
  * The API operations that the driver uses, as one project's token sees them. Each is safe to
@@ -48,7 +51,7 @@ public final class Cluster {
      * The token's project. Fails for a token without one, which could reach other tenants' volumes.
      */
     public String project() {
-        String project = api.get("/v1/identity").as(Schemas.Identity.class).project();
+        String project = api.call(Api.showIdentity()).project();
         if (project == null) {
             throw CsiException.failedPrecondition(
                     "the driver's token belongs to no project; create one with 'ashlar token create csi --role operator --project PROJECT'");
@@ -61,15 +64,15 @@ public final class Cluster {
      * cluster.
      */
     public long availableBytes(String pool) {
-        int replicas = api.get("/v1/pools/" + pool).as(Schemas.Pool.class).replicas();
-        var project = api.get("/v1/projects/" + project()).as(Schemas.Project.class);
+        int replicas = api.call(Api.showPool(pool)).replicas();
+        var project = api.call(Api.showProject(project()));
         Long quota = project.quotas().bytes();
         long total = quota != null ? quota : status().space().capacityBytes() / replicas;
         return Math.max(0, total - project.used().bytes());
     }
 
     private Schemas.Status status() {
-        return api.get("/v1/status").as(Schemas.Status.class);
+        return api.call(Api.showStatus());
     }
 
     public String targetName(Protocol protocol) {
@@ -87,7 +90,7 @@ public final class Cluster {
 
     /** Includes those of nodes that are down, at the end. */
     public List<Portal> portals(Protocol protocol) {
-        return Arrays.stream(api.get("/v1/nodes").as(Schemas.Node[].class))
+        return api.call(Api.listNodes()).stream()
                 .sorted(Comparator.comparing(node -> !node.up()))
                 .map(Schemas.Node::addresses)
                 .flatMap(each ->
@@ -98,66 +101,75 @@ public final class Cluster {
     }
 
     public Schemas.Volume volume(UUID volume) {
-        return api.get(path(volume)).as(Schemas.Volume.class);
+        return api.call(Api.showVolume(id(volume)));
     }
 
     public Optional<Schemas.Volume> volumeNamed(String name) {
-        return ifFound(() -> api.get("/v1/volumes/" + name).as(Schemas.Volume.class));
+        return ifFound(() -> api.call(Api.showVolume(name)));
     }
 
     public Page<Schemas.Volume> volumes(int entriesMax, String token) {
-        return Page.of(
-                api.get("/v1/volumes?" + Page.query(entriesMax, token)), Schemas.Volume[].class);
+        return Page.of(api, Api.listVolumes(null), entriesMax, token);
     }
 
     /**
      * @param fields of the API's request, including the name and the size
      */
     public Schemas.Volume createVolume(Map<String, Object> fields) {
-        return create("/v1/volumes", fields);
+        return api.call(Api.createVolume(creation(fields, Schemas.CreateVolume.class)));
     }
 
     public Schemas.Volume cloneVolume(UUID source, Map<String, Object> fields) {
-        return create(path(source) + "/clone", fields);
+        return api.call(
+                Api.cloneVolumeDirectly(id(source), creation(fields, Schemas.CloneVolume.class)));
     }
 
     public Schemas.Volume cloneSnapshot(SnapshotId source, Map<String, Object> fields) {
-        return create(path(source) + "/clone", fields);
+        return api.call(cloning(source, fields));
     }
 
     /**
      * The volume that cloning would create. This also works if the snapshot's volume is deleted.
      */
     public Schemas.Volume previewClone(SnapshotId source, String name) {
-        return create(path(source) + "/clone?dryRun=true", Map.of("name", name));
+        return api.call(cloning(source, Map.of("name", name)).dryRun());
     }
 
-    private Schemas.Volume create(String path, Map<String, Object> fields) {
+    private static Call<Schemas.Volume> cloning(SnapshotId source, Map<String, Object> fields) {
+        var request = creation(fields, Schemas.CloneVolume.class);
+        return Api.cloneVolume(id(source.volume()), id(source.snapshot()), request);
+    }
+
+    private static <T> T creation(Map<String, Object> fields, Class<T> request) {
         Map<String, Object> body = new TreeMap<>(fields);
         body.put("existOk", true);
-        return api.request("POST", path, body).as(Schemas.Volume.class);
+        return ClientJson.MAPPER
+                .readerFor(request)
+                .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .readValue(ClientJson.MAPPER.writeValueAsBytes(body));
     }
 
     /** Deletes an unmapped volume permanently. Its snapshots and clones keep their data. */
     public void deleteVolume(UUID volume) {
-        delete(path(volume) + "?defer=true&ifUnmapped=true");
+        delete(
+                Api.deleteVolume(
+                        id(volume), /* now= */ false, /* defer= */ true, /* ifUnmapped= */ true));
     }
 
     public void grow(UUID volume, long bytes) {
-        api.request("PATCH", path(volume), Map.of("bytes", bytes));
+        api.request(
+                Api.resizeVolume(id(volume), new Schemas.ResizeVolume(null, bytes, null, null)));
     }
 
     public void setQos(UUID volume, Schemas.Qos limits) {
         boolean isUnlimited = limits.iops() == null && limits.bytesPerSecond() == null;
-        api.request(
-                isUnlimited ? "DELETE" : "PUT", path(volume) + "/qos", isUnlimited ? null : limits);
+        api.request(isUnlimited ? Api.freeVolume(id(volume)) : Api.limitVolume(id(volume), limits));
     }
 
     /** Whether no block is allocated, including those that a clone shares with its source. */
     public boolean isBlank(UUID volume) {
         for (Long offset = 0L; offset != null; ) {
-            var part =
-                    api.get(path(volume) + "/space?offset=" + offset).as(Schemas.SpacePart.class);
+            var part = api.call(Api.showUsedSpace(id(volume), offset));
             if (part.bytes() > 0) {
                 return false;
             }
@@ -167,34 +179,32 @@ public final class Cluster {
     }
 
     public Schemas.Snapshot snapshot(SnapshotId id) {
-        return api.get(path(id)).as(Schemas.Snapshot.class);
+        return api.call(Api.showSnapshot(id(id.volume()), id(id.snapshot())));
     }
 
     public List<Schemas.Snapshot> snapshotsNamed(String name) {
-        return List.of(api.get("/v1/snapshots?name=" + name).as(Schemas.Snapshot[].class));
+        return api.call(Api.listSnapshots(null, null, name, null));
     }
 
     public List<Schemas.Snapshot> snapshotsLabeled(String key, String value) {
-        return List.of(
-                api.get("/v1/snapshots?label=" + key + "%3D" + value).as(Schemas.Snapshot[].class));
+        return api.call(Api.listSnapshots(null, key + "=" + value, null, null));
     }
 
     /**
      * @param volume null for all volumes
      */
     public Page<Schemas.Snapshot> snapshots(@Nullable UUID volume, int entriesMax, String token) {
-        String filter = volume == null ? "" : "&volume=id:" + volume;
-        return Page.of(
-                api.get("/v1/snapshots?" + Page.query(entriesMax, token) + filter),
-                Schemas.Snapshot[].class);
+        var list = Api.listSnapshots(volume == null ? null : id(volume), null, null, null);
+        return Page.of(api, list, entriesMax, token);
     }
 
     /** Takes them at one point in time. */
     public List<Schemas.Snapshot> createSnapshots(
             Collection<UUID> volumes, String name, Map<String, String> labels) {
-        List<String> references = volumes.stream().map(volume -> "id:" + volume).toList();
-        var body = Map.of("volumes", references, "name", name, "labels", labels, "existOk", true);
-        return List.of(api.request("POST", "/v1/snapshots", body).as(Schemas.Snapshot[].class));
+        List<String> ids = volumes.stream().map(Cluster::id).toList();
+        return api.call(
+                Api.createSnapshot(
+                        new Schemas.CreateSnapshot(ids, name, new TreeMap<>(labels), true)));
     }
 
     /**
@@ -204,44 +214,45 @@ public final class Cluster {
      */
     public Schemas.Extents extents(
             SnapshotId id, @Nullable SnapshotId base, long offset, int limit) {
-        String from = base == null ? "" : "&from=id:" + base;
-        return api.get(path(id) + "/extents?offset=" + offset + "&limit=" + limit + from)
-                .as(Schemas.Extents.class);
+        String from = base == null ? null : "id:" + base;
+        return api.call(Api.listExtents(id(id.volume()), id(id.snapshot()), from, offset, limit));
     }
 
     /** Its clones keep their data. */
     public void deleteSnapshot(SnapshotId id) {
-        delete(path(id) + "?defer=true");
+        delete(Api.deleteSnapshot(id(id.volume()), id(id.snapshot()), /* defer= */ true));
     }
 
     /** Creates the host if it does not exist. */
     public Schemas.Host ensureHost(String initiator) {
-        return ifFound(() -> api.get("/v1/hosts/" + initiator))
-                .orElseGet(() -> api.request("POST", "/v1/hosts", Map.of("name", initiator)))
-                .as(Schemas.Host.class);
+        return ifFound(() -> api.call(Api.showHost(initiator)))
+                .orElseGet(() -> api.call(Api.createHost(new Schemas.CreateHost(initiator))));
     }
 
     public List<Schemas.Host> hosts() {
-        return List.of(api.get("/v1/hosts").as(Schemas.Host[].class));
+        return api.call(Api.listHosts());
     }
 
     /** Sessions that are open stay open. */
     public void setSecret(String host, Protocol protocol, String secret) {
-        api.request("PUT", secretPath(host, protocol), Map.of("secret", secret));
+        api.request(
+                protocol == Protocol.ISCSI
+                        ? Api.setChap(host, new Schemas.HostChap(secret, null), false)
+                        : Api.setDhchap(host, new Schemas.HostDhchap(secret, null), false));
     }
 
     public void removeSecret(String host, Protocol protocol) {
-        delete(secretPath(host, protocol));
-    }
-
-    private static String secretPath(String host, Protocol protocol) {
-        return "/v1/hosts/" + host + (protocol == Protocol.ISCSI ? "/chap" : "/dhchap");
+        delete(
+                protocol == Protocol.ISCSI
+                        ? Api.removeChap(host, false)
+                        : Api.removeDhchap(host, false));
     }
 
     /** Returns the LUN, which is none that the host has lost recently. */
     public int map(UUID volume, String host, boolean isReadOnly, boolean isExclusive) {
-        var body = Map.of("readOnly", isReadOnly, "exclusive", isExclusive, "avoidLunReuse", true);
-        return api.request("PUT", mappingPath(volume, host), body).as(Schemas.Mapping.class).lun();
+        var request =
+                new Schemas.MapVolume(null, isReadOnly, isExclusive, /* avoidLunReuse= */ true);
+        return api.call(Api.mapVolume(host, id(volume), request)).lun();
     }
 
     /**
@@ -249,22 +260,15 @@ public final class Cluster {
      * earlier.
      */
     public void unmap(UUID volume, String host) {
-        delete(mappingPath(volume, host));
+        delete(Api.unmapVolume(host, id(volume)));
     }
 
-    private void delete(String path) {
-        ifFound(() -> api.request("DELETE", path, null));
+    private void delete(Call<?> call) {
+        ifFound(() -> api.request(call));
     }
 
-    private static String path(UUID volume) {
-        return "/v1/volumes/id:" + volume;
-    }
-
-    private static String path(SnapshotId id) {
-        return path(id.volume()) + "/snapshots/id:" + id.snapshot();
-    }
-
-    private static String mappingPath(UUID volume, String host) {
-        return "/v1/hosts/" + host + "/volumes/id:" + volume;
+    /** Refers to a volume or snapshot whatever its name. */
+    private static String id(UUID id) {
+        return "id:" + id;
     }
 }

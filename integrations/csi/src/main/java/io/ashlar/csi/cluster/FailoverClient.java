@@ -1,5 +1,6 @@
 package io.ashlar.csi.cluster;
 
+import io.ashlar.api.Call;
 import io.ashlar.api.Request;
 import io.ashlar.api.Response;
 import io.ashlar.api.Schemas;
@@ -65,15 +66,15 @@ public final class FailoverClient {
                                         + "' is not the HTTPS address of a node; write HOST, HOST:PORT or [IPV6]:PORT"));
     }
 
-    Response get(String path) {
-        return request("GET", path, null);
+    <T> T call(Call<T> call) {
+        return request(call).resultOf(call);
     }
 
     /**
      * All attempts share an idempotency key, so one that a node executes late cannot undo a newer
      * change.
      */
-    Response request(String method, String path, @Nullable Object body) {
+    Response request(Call<?> call) {
         UUID key = UUID.randomUUID();
         Map<String, String> failures = new TreeMap<>();
         Set<URI> untrusted = new HashSet<>();
@@ -86,7 +87,7 @@ public final class FailoverClient {
                 URI node = nodes.get(index);
                 String problem;
                 try {
-                    Response response = send(node, method, path, body, key);
+                    Response response = send(node, call, key);
                     if (response.isSuccess()) {
                         return response;
                     }
@@ -105,9 +106,9 @@ public final class FailoverClient {
                 if (failures.put(node.getAuthority(), problem) == null) {
                     LOG.warn(
                             "{} {}{} failed: {}",
-                            method,
+                            call.method(),
                             node,
-                            path,
+                            call.target(),
                             PrintableText.escape(problem));
                 }
                 preferred.compareAndSet(index, (index + 1) % nodes.size());
@@ -120,17 +121,15 @@ public final class FailoverClient {
         } while (backoff.pause());
         throw new CsiException(
                 Code.UNAVAILABLE,
-                "no node completed %s %s; check 'ashlar status' and the driver's API addresses: %s",
-                method,
-                path,
+                "no node completed %s; check 'ashlar status' and the driver's API addresses: %s",
+                call,
                 failures);
     }
 
-    private Response send(URI node, String method, String path, @Nullable Object body, UUID key)
-            throws IOException {
-        boolean isChange = !method.equals("GET");
+    private Response send(URI node, Call<?> call, UUID key) throws IOException {
+        boolean isChange = !call.method().equals("GET");
         Duration timeout = isChange ? CHANGE_TIMEOUT : READ_TIMEOUT;
-        var request = new Request(method, path, body, timeout).token(credentials.token());
+        var request = new Request(call, timeout).token(credentials.token());
         if (isChange) {
             request.idempotencyKey(key.toString());
         }

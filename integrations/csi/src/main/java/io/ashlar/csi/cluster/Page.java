@@ -1,8 +1,11 @@
 package io.ashlar.csi.cluster;
 
+import io.ashlar.api.Call;
 import io.ashlar.api.Response;
 import io.ashlar.csi.rpc.CsiException;
 import io.grpc.Status.Code;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,8 +22,8 @@ public record Page<T>(List<T> items, String nextToken) {
     private static final Pattern CURSOR =
             Pattern.compile("after=[\\w.*+-]*(?:%\\p{XDigit}{2}[\\w.*+-]*)*");
 
-    /** The query parameters for a CSI request's {@code max_entries} and {@code starting_token}. */
-    static String query(int entriesMax, String token) {
+    /** Fetches the page for a CSI request's {@code max_entries} and {@code starting_token}. */
+    static <T> Page<T> of(FailoverClient api, Call<List<T>> list, int entriesMax, String token) {
         if (entriesMax < 0) {
             throw CsiException.invalid("max_entries is negative");
         }
@@ -28,11 +31,12 @@ public record Page<T>(List<T> items, String nextToken) {
             throw new CsiException(Code.ABORTED, "starting_token is invalid; list from the start");
         }
         int limit = entriesMax == 0 ? ITEMS_MAX : Math.min(entriesMax, ITEMS_MAX);
-        return "limit=" + limit + (token.isEmpty() ? "" : "&" + token);
-    }
-
-    static <T> Page<T> of(Response response, Class<T[]> type) {
+        String after =
+                token.isEmpty()
+                        ? null
+                        : URLDecoder.decode(token.split("=", 2)[1], StandardCharsets.UTF_8);
+        Response response = api.request(list.page(limit, after));
         Matcher cursor = CURSOR.matcher(response.header("Link"));
-        return new Page<>(List.of(response.as(type)), cursor.find() ? cursor.group() : "");
+        return new Page<>(response.resultOf(list), cursor.find() ? cursor.group() : "");
     }
 }
