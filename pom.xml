@@ -86,6 +86,7 @@
     <jacoco.version>0.8.15</jacoco.version>
     <nullaway.version>0.14.3</nullaway.version>
     <openapi-generator.version>7.27.0</openapi-generator.version>
+    <record-builder.version>52</record-builder.version>
     <spotless.version>3.11.0</spotless.version>
     <errorprone.checks>-XepDisableAllWarnings -Xep:CheckReturnValue:OFF -Xep:MissingOverride:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:StringSplitter:OFF -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:OperatorPrecedence:ERROR -Xep:DefaultCharset:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:FallThrough:ERROR</errorprone.checks>
     <!-- Test classes that are older than Error Prone's check of tests and do not pass it. Do not add to the list. -->
@@ -168,6 +169,7 @@
 
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
+    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><version>${record-builder.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -287,6 +289,7 @@
           <annotationProcessorPaths>
             <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
             <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+            <path><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-processor</artifactId><version>${record-builder.version}</version></path>
           </annotationProcessorPaths>
         </configuration>
         <executions>

@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.Check;
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
@@ -30,6 +31,7 @@ import java.util.UUID;
  * @param tickNanos how often free space is measured and reclaimed in the background
  * @param clock for the age of the free space measurement, and for queue times
  */
+@RecordBuilder
 public record DeviceConfig(
         Path directory,
         UUID cluster,
@@ -46,7 +48,7 @@ public record DeviceConfig(
         long pendingBytesMax,
         QueuePolicy queue,
         long tickNanos,
-        Clock clock) {
+        Clock clock) implements DeviceConfigBuilder.With {
     public static final long WHOLE_FILE_SYSTEM = Long.MAX_VALUE;
 
     /** Smallest {@link #reserveBytes}: a few memtables and their logs must always fit. */
@@ -100,102 +102,8 @@ public record DeviceConfig(
                 clock);
     }
 
-    public DeviceConfig withNativeDirectory(Path path) {
-        return copy(
-                path, capacityBytes, reserveBytes, journalBytes, memtableBytes, blockCacheBytes);
-    }
-
-    public DeviceConfig withCapacityBytes(long bytes) {
-        return copy(
-                nativeDirectory, bytes, reserveBytes, journalBytes, memtableBytes, blockCacheBytes);
-    }
-
-    public DeviceConfig withReserveBytes(long bytes) {
-        return copy(
-                nativeDirectory,
-                capacityBytes,
-                bytes,
-                journalBytes,
-                memtableBytes,
-                blockCacheBytes);
-    }
-
-    public DeviceConfig withJournalBytes(long bytes) {
-        return copy(
-                nativeDirectory,
-                capacityBytes,
-                reserveBytes,
-                bytes,
-                memtableBytes,
-                blockCacheBytes);
-    }
-
-    public DeviceConfig withQueue(QueuePolicy policy) {
-        return copy(openFilesMax, policy, tickNanos);
-    }
-
-    public DeviceConfig withTickNanos(long nanos) {
-        return copy(openFilesMax, queue, nanos);
-    }
-
-    private DeviceConfig copy(int openFilesMax, QueuePolicy queue, long tickNanos) {
-        return new DeviceConfig(
-                directory,
-                cluster,
-                node,
-                nativeDirectory,
-                capacityBytes,
-                reserveBytes,
-                journalBytes,
-                memtableBytes,
-                blockCacheBytes,
-                openFilesMax,
-                readerThreads,
-                pendingMax,
-                pendingBytesMax,
-                queue,
-                tickNanos,
-                clock);
-    }
-
-    public DeviceConfig withOpenFilesMax(int files) {
-        return copy(files, queue, tickNanos);
-    }
-
     /** Sets RocksDB's memory limits. */
     public DeviceConfig withMemory(long memtableBytes, long blockCacheBytes) {
-        return copy(
-                nativeDirectory,
-                capacityBytes,
-                reserveBytes,
-                journalBytes,
-                memtableBytes,
-                blockCacheBytes);
-    }
-
-    private DeviceConfig copy(
-            Path nativeDirectory,
-            long capacityBytes,
-            long reserveBytes,
-            long journalBytes,
-            long memtableBytes,
-            long blockCacheBytes) {
-        return new DeviceConfig(
-                directory,
-                cluster,
-                node,
-                nativeDirectory,
-                capacityBytes,
-                reserveBytes,
-                journalBytes,
-                memtableBytes,
-                blockCacheBytes,
-                openFilesMax,
-                readerThreads,
-                pendingMax,
-                pendingBytesMax,
-                queue,
-                tickNanos,
-                clock);
-    }
+ return with().memtableBytes(memtableBytes).blockCacheBytes(blockCacheBytes).build();
+}
 }

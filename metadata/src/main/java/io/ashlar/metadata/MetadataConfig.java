@@ -1,5 +1,6 @@
 package io.ashlar.metadata;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.Generation;
@@ -31,6 +32,7 @@ import java.util.function.Consumer;
  *     the process, which would otherwise serve an increasingly stale view
  * @param credentials for mutual TLS; empty if the cluster is open
  */
+@RecordBuilder
 public record MetadataConfig(
         NodeId node,
         UUID clusterId,
@@ -41,7 +43,7 @@ public record MetadataConfig(
         UUID bootId,
         Timing timing,
         Consumer<String> halted,
-        Optional<NodeCredentials> credentials) {
+        Optional<NodeCredentials> credentials) implements MetadataConfigBuilder.With {
     public MetadataConfig {
         voters = List.copyOf(voters);
     }
@@ -97,17 +99,7 @@ public record MetadataConfig(
 
     /** A copy for a node that starts without a vote and joins through these voters. */
     public MetadataConfig joining(List<Voter> others) {
-        return new MetadataConfig(
-                node,
-                clusterId,
-                directory,
-                raftAddress,
-                others,
-                false,
-                bootId,
-                timing,
-                halted,
-                credentials);
+        return with().voters(others).bootstrap(false).build();
     }
 
     EngineConfig engine(long generation, Membership membership) {

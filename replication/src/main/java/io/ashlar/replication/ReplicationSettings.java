@@ -1,5 +1,6 @@
 package io.ashlar.replication;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.metadata.MetadataClient;
 
 /**
@@ -20,6 +21,7 @@ import io.ashlar.metadata.MetadataClient;
  * @param handOversMax the limit of concurrent hand-overs per process
  * @param reconcileBytes the memory budget of all reconciling groups of a process
  */
+@RecordBuilder
 public record ReplicationSettings(
         long tickNanos,
         long resendNanos,
@@ -30,7 +32,7 @@ public record ReplicationSettings(
         long learnBytesInFlight,
         long stableNanos,
         int handOversMax,
-        long reconcileBytes) {
+        long reconcileBytes) implements ReplicationSettingsBuilder.With {
     private static final long MILLI = 1_000_000L;
 
     public static final ReplicationSettings DEFAULT =
@@ -47,58 +49,14 @@ public record ReplicationSettings(
                     16 << 20);
 
     public ReplicationSettings withLimits(int entries, int pieceBytes, int pieceBytesInFlight) {
-        return new ReplicationSettings(
-                tickNanos,
-                resendNanos,
-                joinNanos,
-                entries,
-                pieceBytes,
-                pieceBytesInFlight,
-                learnBytesInFlight,
-                stableNanos,
-                handOversMax,
-                reconcileBytes);
+        return with().logEntriesMax(entries).copyBytes(pieceBytes).copyBytesInFlight(pieceBytesInFlight).build();
     }
 
-    public ReplicationSettings withStableNanos(long nanos) {
-        return new ReplicationSettings(
-                tickNanos,
-                resendNanos,
-                joinNanos,
-                logEntriesMax,
-                copyBytes,
-                copyBytesInFlight,
-                learnBytesInFlight,
-                nanos,
-                handOversMax,
-                reconcileBytes);
-    }
+    
 
-    public ReplicationSettings withReconcileBytes(long bytes) {
-        return new ReplicationSettings(
-                tickNanos,
-                resendNanos,
-                joinNanos,
-                logEntriesMax,
-                copyBytes,
-                copyBytesInFlight,
-                learnBytesInFlight,
-                stableNanos,
-                handOversMax,
-                bytes);
-    }
+    
 
     public ReplicationSettings withLearning(long bytesInFlight) {
-        return new ReplicationSettings(
-                tickNanos,
-                resendNanos,
-                joinNanos,
-                logEntriesMax,
-                copyBytes,
-                copyBytesInFlight,
-                bytesInFlight,
-                stableNanos,
-                handOversMax,
-                reconcileBytes);
+        return withLearnBytesInFlight(bytesInFlight);
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.simulation;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.simulation.faults.FaultInjector;
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
  * @param faultNanos duration of the fault phase, in true time
  * @param endWithPowerCut whether all nodes lose power at once after the cluster has healed
  */
+@RecordBuilder
 public record Options(
         Cluster cluster,
         Load load,
@@ -47,7 +49,7 @@ public record Options(
         FaultInjector.Settings faults,
         Operation operation,
         long faultNanos,
-        boolean endWithPowerCut) {
+        boolean endWithPowerCut) implements OptionsBuilder.With {
     static final List<String> SITES = List.of("east", "west");
 
     private static final long MICRO = SimWorld.MICRO;
@@ -155,7 +157,8 @@ public record Options(
      * @param remaps whether an extra volume is remapped from host to host
      * @param focus what the clone workload favours
      */
-    public record Load(
+    @RecordBuilder
+public record Load(
             int volumes,
             int hosts,
             HostStyle style,
@@ -175,15 +178,10 @@ public record Options(
             boolean changesPools,
             boolean keepers,
             boolean remaps,
-            Focus focus) {
+            Focus focus) implements OptionsLoadBuilder.With {
         /** With busier clients. */
         public Load busy(int manyClients, long thinkNanos, double writes, long patience) {
-            return changed(next -> {
-                next.clients = manyClients;
-                next.thinkNanosMax = thinkNanos;
-                next.writeShare = writes;
-                next.patienceNanos = patience;
-            });
+            return with().clients(manyClients).thinkNanosMax(thinkNanos).writeShare(writes).patienceNanos(patience).build();
         }
 
         /** Two small volumes that nothing uses. */
@@ -213,162 +211,75 @@ public record Options(
 
         /** With two hosts that contend for an extra volume. */
         public Load foughtOver() {
-            return changed(next -> next.rivals = true);
+            return withRivals(true);
         }
 
         /** With two hosts that take turns write-protecting an extra volume. */
         public Load kept() {
-            return changed(next -> next.keepers = true);
+            return withKeepers(true);
         }
 
         /** With volumes that are filled from external bases. */
         public Load restoring() {
-            return grafted().changed(next -> next.focus = Focus.RESTORES);
+            return grafted().withFocus(Focus.RESTORES);
         }
 
         /** With clones that are flattened under continuous I/O. */
         public Load flattening() {
-            return grafted().changed(next -> next.focus = Focus.FLATTENS);
+            return grafted().withFocus(Focus.FLATTENS);
         }
 
         /** With an extra volume that is remapped from host to host. */
         public Load remapped() {
-            return changed(next -> next.remaps = true);
+            return withRemaps(true);
         }
 
         /** With hosts that send COMPARE AND WRITE. */
         public Load comparing(int manyHosts, double compares) {
-            return changed(next -> {
-                next.hosts = manyHosts;
-                next.compareShare = compares;
-            });
+            return with().hosts(manyHosts).compareShare(compares).build();
         }
 
         /** With hosts that send ORWRITE. */
         public Load settingBits(int manyHosts, double share) {
-            return changed(next -> {
-                next.hosts = manyHosts;
-                next.orShare = share;
-            });
+            return with().hosts(manyHosts).orShare(share).build();
         }
 
         /** With volumes that grow to this many chunks. */
         public Load growingTo(int chunks) {
-            return changed(next -> {
-                next.chunksPerVolume = chunks;
-                next.growing = true;
-            });
+            return with().chunksPerVolume(chunks).growing(true).build();
         }
 
         /** With volumes of this many chunks. */
         public Load ofChunks(int chunks) {
-            return changed(next -> next.chunksPerVolume = chunks);
+            return withChunksPerVolume(chunks);
         }
 
         /** With the snapshot workload. */
         public Load photographed() {
-            return changed(next -> next.snapshots = true);
+            return withSnapshots(true);
         }
 
         /** With the clone workload. */
         public Load grafted() {
-            return changed(next -> next.grafts = true);
+            return withGrafts(true);
         }
 
         /** With volumes that move between pools. */
         public Load changingPools() {
-            return changed(next -> next.changesPools = true);
+            return withChangesPools(true);
         }
 
         /** With another style for all hosts but the first. */
         public Load beside(HostStyle other) {
-            return changed(next -> next.neighbours = other);
+            return withNeighbours(other);
         }
 
         /** With another style for all hosts. */
         public Load from(HostStyle other) {
-            return changed(next -> {
-                next.style = other;
-                next.neighbours = other;
-            });
+            return with().style(other).neighbours(other).build();
         }
 
-        private Load changed(Consumer<Draft> change) {
-            Draft next = new Draft(this);
-            change.accept(next);
-            return next.done();
-        }
 
-        /** A mutable copy. */
-        private static final class Draft {
-            final int volumes;
-            int hosts;
-            HostStyle style;
-            HostStyle neighbours;
-            int chunksPerVolume;
-            int clients;
-            long thinkNanosMax;
-            double writeShare;
-            long patienceNanos;
-            final double overlapShare;
-            boolean rivals;
-            double compareShare;
-            double orShare;
-            boolean growing;
-            boolean snapshots;
-            boolean grafts;
-            boolean changesPools;
-            boolean keepers;
-            boolean remaps;
-            Focus focus;
-
-            Draft(Load from) {
-                volumes = from.volumes;
-                hosts = from.hosts;
-                style = from.style;
-                neighbours = from.neighbours;
-                chunksPerVolume = from.chunksPerVolume;
-                clients = from.clients;
-                thinkNanosMax = from.thinkNanosMax;
-                writeShare = from.writeShare;
-                patienceNanos = from.patienceNanos;
-                overlapShare = from.overlapShare;
-                rivals = from.rivals;
-                compareShare = from.compareShare;
-                orShare = from.orShare;
-                growing = from.growing;
-                snapshots = from.snapshots;
-                grafts = from.grafts;
-                changesPools = from.changesPools;
-                keepers = from.keepers;
-                remaps = from.remaps;
-                focus = from.focus;
-            }
-
-            Load done() {
-                return new Load(
-                        volumes,
-                        hosts,
-                        style,
-                        neighbours,
-                        chunksPerVolume,
-                        clients,
-                        thinkNanosMax,
-                        writeShare,
-                        patienceNanos,
-                        overlapShare,
-                        rivals,
-                        compareShare,
-                        orShare,
-                        growing,
-                        snapshots,
-                        grafts,
-                        changesPools,
-                        keepers,
-                        remaps,
-                        focus);
-            }
-        }
     }
 
     /** Draws random parameters from the seed. */
@@ -458,116 +369,62 @@ public record Options(
     }
 
     public Options on(Cluster other) {
-        return changed(next -> next.cluster = other);
+        return withCluster(other);
     }
 
     public Options under(Load other) {
-        return changed(next -> next.load = other);
+        return withLoad(other);
     }
 
     /** With a volume of replicated durability, which is flushed. */
     public Options withCaches() {
-        return changed(next -> next.cached = true);
+        return withCached(true);
     }
 
     /** With readers on all nodes. */
     public Options withReaders() {
-        return changed(next -> next.watched = true);
+        return withWatched(true);
     }
 
     /** With changing QoS limits on volumes and their pool. */
     public Options withLimits() {
-        return changed(next -> next.limited = true);
+        return withLimited(true);
     }
 
     public Options with(FaultInjector.Settings others) {
-        return changed(next -> next.faults = others);
+        return withFaults(others);
     }
 
     public Options with(Operation other) {
-        return changed(next -> next.operation = other);
+        return withOperation(other);
     }
 
     public Options withFaultsFor(long nanos) {
-        return changed(next -> next.faultNanos = nanos);
+        return withFaultNanos(nanos);
     }
 
     public Options with(SimNetwork.Settings other) {
-        return changed(next -> next.network = other);
+        return withNetwork(other);
     }
 
     public Options with(SimDisk.Settings other) {
-        return changed(next -> next.disk = other);
+        return withDisk(other);
     }
 
     public Options with(SimControlLog.Settings other) {
-        return changed(next -> next.log = other);
+        return withLog(other);
     }
 
     public Options withDrift(double driftMax) {
-        return changed(next -> next.clockDriftMax = driftMax);
+        return withClockDriftMax(driftMax);
     }
 
     /** With or without a final power failure of all nodes. */
     public Options withPowerCut(boolean atTheEnd) {
-        return changed(next -> next.endWithPowerCut = atTheEnd);
+        return withEndWithPowerCut(atTheEnd);
     }
 
-    private Options changed(Consumer<Draft> change) {
-        Draft next = new Draft(this);
-        change.accept(next);
-        return next.done();
-    }
 
-    /** A mutable copy. */
-    private static final class Draft {
-        Cluster cluster;
-        Load load;
-        boolean cached;
-        boolean watched;
-        boolean limited;
-        double clockDriftMax;
-        SimNetwork.Settings network;
-        SimDisk.Settings disk;
-        SimControlLog.Settings log;
-        FaultInjector.Settings faults;
-        Operation operation;
-        long faultNanos;
-        boolean endWithPowerCut;
-
-        Draft(Options from) {
-            cluster = from.cluster;
-            load = from.load;
-            cached = from.cached;
-            watched = from.watched;
-            limited = from.limited;
-            clockDriftMax = from.clockDriftMax;
-            network = from.network;
-            disk = from.disk;
-            log = from.log;
-            faults = from.faults;
-            operation = from.operation;
-            faultNanos = from.faultNanos;
-            endWithPowerCut = from.endWithPowerCut;
-        }
-
-        Options done() {
-            return new Options(
-                    cluster,
-                    load,
-                    cached,
-                    watched,
-                    limited,
-                    clockDriftMax,
-                    network,
-                    disk,
-                    log,
-                    faults,
-                    operation,
-                    faultNanos,
-                    endWithPowerCut);
-        }
-    }
 
     SimulatedOwner.Settings owner(List<Region> regions) {
         return new SimulatedOwner.Settings(

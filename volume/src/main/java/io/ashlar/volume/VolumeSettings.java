@@ -1,5 +1,6 @@
 package io.ashlar.volume;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.Check;
 import io.ashlar.metadata.failover.FailoverTimers;
 import java.time.Duration;
@@ -35,6 +36,7 @@ import java.util.function.IntSupplier;
  * @param lowSpacePercent hosts are warned when the fullest device has at most this share free
  * @param moves the settings for planned moves
  */
+@RecordBuilder
 public record VolumeSettings(
         Duration ticketInterval,
         Duration heartbeatInterval,
@@ -56,7 +58,7 @@ public record VolumeSettings(
         int hostsMax,
         int installsMax,
         int lowSpacePercent,
-        MoveSettings moves) {
+        MoveSettings moves) implements VolumeSettingsBuilder.With {
     private static final long MIB = 1024 * 1024;
 
     /** The default without real sockets. A node queries its kernel. */
@@ -126,77 +128,12 @@ public record VolumeSettings(
 
     /** Returns a copy with every memory limit capped at {@code bytesMax}. */
     public VolumeSettings withBytesMax(long bytesMax) {
-        return new VolumeSettings(
-                ticketInterval,
-                heartbeatInterval,
-                ageMax,
-                ownerSilenceMax,
-                pathSilenceMax,
-                answerHoldMax,
-                pingAnswerMax,
-                busyRetry,
-                receiveBufferBytes,
-                Math.min(nodeBytesMax, bytesMax),
-                Math.min(hostBytesMax, bytesMax),
-                Math.min(volumeBytesMax, bytesMax),
-                nodeCommandsMax,
-                commandPartsMax,
-                Math.min(ownedBytesMax, bytesMax),
-                ownedPartsMax,
-                waitingPartsMax,
-                hostsMax,
-                installsMax,
-                lowSpacePercent,
-                moves);
+        return with().nodeBytesMax(Math.min(nodeBytesMax, bytesMax)).hostBytesMax(Math.min(hostBytesMax, bytesMax)).volumeBytesMax(Math.min(volumeBytesMax, bytesMax)).ownedBytesMax(Math.min(ownedBytesMax, bytesMax)).build();
     }
 
     public VolumeSettings withReceiveBuffer(IntSupplier bytes) {
-        return new VolumeSettings(
-                ticketInterval,
-                heartbeatInterval,
-                ageMax,
-                ownerSilenceMax,
-                pathSilenceMax,
-                answerHoldMax,
-                pingAnswerMax,
-                busyRetry,
-                bytes,
-                nodeBytesMax,
-                hostBytesMax,
-                volumeBytesMax,
-                nodeCommandsMax,
-                commandPartsMax,
-                ownedBytesMax,
-                ownedPartsMax,
-                waitingPartsMax,
-                hostsMax,
-                installsMax,
-                lowSpacePercent,
-                moves);
+        return withReceiveBufferBytes(bytes);
     }
 
-    public VolumeSettings withLowSpacePercent(int percent) {
-        return new VolumeSettings(
-                ticketInterval,
-                heartbeatInterval,
-                ageMax,
-                ownerSilenceMax,
-                pathSilenceMax,
-                answerHoldMax,
-                pingAnswerMax,
-                busyRetry,
-                receiveBufferBytes,
-                nodeBytesMax,
-                hostBytesMax,
-                volumeBytesMax,
-                nodeCommandsMax,
-                commandPartsMax,
-                ownedBytesMax,
-                ownedPartsMax,
-                waitingPartsMax,
-                hostsMax,
-                installsMax,
-                percent,
-                moves);
-    }
+    
 }

@@ -6,6 +6,7 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupStatusBuilder;
 import io.ashlar.metadata.backups.BackupTask;
 import io.ashlar.metadata.model.Outcome;
 import java.time.Duration;
@@ -36,7 +37,7 @@ record Assignment(
     }
 
     /** Retries until the change is committed. It must be idempotent, or end the task. */
-    void update(Consumer<BackupStatus.Draft> change) {
+    void update(Consumer<BackupStatusBuilder> change) {
         replace(status -> status.with(change));
     }
 
@@ -53,7 +54,7 @@ record Assignment(
             BackupPolicy policy = policy();
             BackupStatus status = change.apply(policy.status());
             if (!hasLedger()) {
-                status = status.with(next -> next.ledger = BackupStatus.Ledger.NONE);
+                status = status.with(next -> next.ledger(BackupStatus.Ledger.NONE));
             }
             var outcome = new CompletableFuture<Outcome>();
             metadata.submit(

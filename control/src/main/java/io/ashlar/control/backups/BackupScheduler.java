@@ -12,6 +12,7 @@ import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRun;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupStatusBuilder;
 import io.ashlar.metadata.backups.BackupTask;
 import io.ashlar.metadata.machine.ControlStateMachine;
 import io.ashlar.metadata.model.Command;
@@ -116,14 +117,14 @@ public final class BackupScheduler {
         BackupTask task = status.task().orElse(null);
         boolean isDue = status.isRequested() || policy.settings().due(now) > status.dueMillis();
         if (status.dueMillis() > now + AHEAD_MILLIS) {
-            set(policy, next -> next.dueMillis = now);
+            set(policy, next -> next.dueMillis(now));
         } else if (status.running().filter(run -> !isReadable(state, run)).isPresent()) {
             set(
                     policy,
                     next -> {
-                        next.task = Optional.empty();
-                        next.running = Optional.empty();
-                        next.isRequested = true;
+                        next.task(Optional.empty());
+                        next.running(Optional.empty());
+                        next.isRequested(true);
                     });
         } else if (isDue && yieldsToBackup(task) && !policy.availableVolumes(state).isEmpty()) {
             if (status.error().isEmpty() || hasWaited(policy, 0)) {
@@ -198,8 +199,7 @@ public final class BackupScheduler {
                         set(
                                 policy,
                                 next -> {
-                                    next.task =
-                                            Optional.of(
+                                    next.task(Optional.of(
                                                     new BackupTask(
                                                             policy.revision(),
                                                             kind,
@@ -207,11 +207,10 @@ public final class BackupScheduler {
                                                             failures,
                                                             false,
                                                             done,
-                                                            total));
-                                    next.verification =
-                                            kind == BackupTask.Kind.VERIFY
-                                                    ? next.verification.opened()
-                                                    : next.verification;
+                                                            total)));
+                                    next.verification(kind == BackupTask.Kind.VERIFY
+                                                    ? next.verification().opened()
+                                                    : next.verification());
                                 }));
     }
 
@@ -223,11 +222,10 @@ public final class BackupScheduler {
                 change(
                         policy,
                         next -> {
-                            next.nextRun = run + 1;
-                            next.dueMillis = now;
-                            next.isRequested = false;
-                            next.task =
-                                    Optional.of(
+                            next.nextRun(run + 1);
+                            next.dueMillis(now);
+                            next.isRequested(false);
+                            next.task(Optional.of(
                                             new BackupTask(
                                                     policy.revision(),
                                                     BackupTask.Kind.BACKUP,
@@ -235,16 +233,15 @@ public final class BackupScheduler {
                                                     0,
                                                     false,
                                                     0,
-                                                    bytes));
-                            next.running =
-                                    Optional.of(
+                                                    bytes)));
+                            next.running(Optional.of(
                                             new BackupRun(
                                                     run,
                                                     now,
                                                     Collections.emptySortedMap(),
                                                     "",
                                                     0,
-                                                    0));
+                                                    0)));
                         });
         String name = SNAPSHOT_PREFIX + Backup.id(policy.status().series(), run);
         Function<SortedMap<VolumeId, Long>, Command> command =
@@ -262,8 +259,8 @@ public final class BackupScheduler {
                 set(
                         policy,
                         next -> {
-                            next.error = error;
-                            next.nextRun = reason == Outcome.Reason.EXISTS ? run + 1 : run;
+                            next.error(error);
+                            next.nextRun(reason == Outcome.Reason.EXISTS ? run + 1 : run);
                         });
             }
             return;
@@ -283,12 +280,12 @@ public final class BackupScheduler {
     }
 
     private static BackupCommand.SetBackupStatus change(
-            BackupPolicy policy, Consumer<BackupStatus.Draft> change) {
+            BackupPolicy policy, Consumer<BackupStatusBuilder> change) {
         return new BackupCommand.SetBackupStatus(
                 policy.name(), policy.revision(), policy.status().with(change));
     }
 
-    private void set(BackupPolicy policy, Consumer<BackupStatus.Draft> change) {
+    private void set(BackupPolicy policy, Consumer<BackupStatusBuilder> change) {
         control.submitPlain(change(policy, change));
     }
 

@@ -18,6 +18,7 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRun;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupStatusBuilder;
 import io.ashlar.metadata.backups.BackupTask;
 import io.ashlar.metadata.locks.LockSettings;
 import io.ashlar.metadata.state.ControlState;
@@ -92,8 +93,8 @@ final class BackupWorker implements Runnable {
         assignment.policy();
         LOG.warn("backup policy {} will be retried: {}", assignment.name(), problem);
         assignment.update(next -> {
-            next.task = next.task.map(BackupTask::failed);
-            next.error = problem;
+            next.task(next.task().map(BackupTask::failed));
+            next.error(problem);
         });
     }
 
@@ -156,10 +157,9 @@ final class BackupWorker implements Runnable {
             // A new series would forget the loss, so that is left to the next backup.
             assignment.update(next -> {
                 end(next);
-                next.damagedRuns = Findings.bounded(lost);
-                next.verification =
-                        new BackupStatus.Verification(
-                                false, "", context.env().wallClock().millis());
+                next.damagedRuns(Findings.bounded(lost));
+                next.verification(new BackupStatus.Verification(
+                                false, "", context.env().wallClock().millis()));
             });
         } else {
             beginSeries(lost, !isVerifying && status.verification().isOpen());
@@ -176,9 +176,8 @@ final class BackupWorker implements Runnable {
             SortedSet<String> lost = new TreeSet<>(former.ledger().lostBackups());
             lostRuns.forEach(run -> lost.add(Backup.id(former.series(), run)));
             return begun.with(next -> {
-                next.ledger = next.ledger.withLost(Findings.bounded(lost));
-                next.verification =
-                        isVerificationOpen ? next.verification.opened() : next.verification;
+                next.ledger(next.ledger().withLost(Findings.bounded(lost)));
+                next.verification(isVerificationOpen ? next.verification().opened() : next.verification());
             });
         });
     }
@@ -213,9 +212,9 @@ final class BackupWorker implements Runnable {
             return true;
         }
         assignment.update(next -> {
-            next.task = Optional.empty();
-            next.running = Optional.empty();
-            next.isRequested = true;
+            next.task(Optional.empty());
+            next.running(Optional.empty());
+            next.isRequested(true);
         });
         return false;
     }
@@ -260,11 +259,11 @@ final class BackupWorker implements Runnable {
                     done.storedBytes());
             SortedSet<Long> extra = extraMillis(assignment.policy(), done);
             assignment.update(next -> {
-                next.ledger = next.ledger.withExtra(extra);
-                next.task = next.task.map(task -> task.followedBy(BackupTask.Kind.PRUNE));
-                next.running = Optional.empty();
-                next.last = Optional.of(done);
-                next.error = "";
+                next.ledger(next.ledger().withExtra(extra));
+                next.task(next.task().map(task -> task.followedBy(BackupTask.Kind.PRUNE)));
+                next.running(Optional.empty());
+                next.last(Optional.of(done));
+                next.error("");
             });
         } finally {
             executor.shutdownNow();
@@ -312,9 +311,8 @@ final class BackupWorker implements Runnable {
             progress = now;
             if (isReportDue()) {
                 assignment.update(next -> {
-                    next.task =
-                            next.task.map(task -> task.advanced(now.position(), task.totalBytes()));
-                    next.running = Optional.of(run(checkpoint));
+                    next.task(next.task().map(task -> task.advanced(now.position(), task.totalBytes())));
+                    next.running(Optional.of(run(checkpoint)));
                 });
             }
         }
@@ -323,12 +321,11 @@ final class BackupWorker implements Runnable {
         public void onCheckpoint(ObjectId object) {
             checkpoint = object.toString();
             assignment.update(next -> {
-                next.task =
-                        next.task.map(task ->
+                next.task(next.task().map(task ->
                                 task.advanced(progress.position(), task.totalBytes())
-                                        .withoutFailures());
-                next.running = Optional.of(run(checkpoint));
-                next.error = "";
+                                        .withoutFailures()));
+                next.running(Optional.of(run(checkpoint)));
+                next.error("");
             });
         }
     }
@@ -347,14 +344,13 @@ final class BackupWorker implements Runnable {
                 (pruned != null ? pruned : Inventory.of(series, newest.manifest()))
                         .checked(Set.of());
         repository.catalog().completeIndex(INDEX_PATIENCE);
-        Consumer<BackupStatus.Draft> findings =
+        Consumer<BackupStatusBuilder> findings =
                 next -> {
                     Findings.record(next, inventory);
-                    next.ledger =
-                            next.ledger
-                                    .withRuns(next.ledger.retainedRuns(), pruned == null)
-                                    .withUnreadable(Findings.unreadable(newest.manifest()));
-                    next.isRequested |= inventory.needsRepair();
+                    next.ledger(next.ledger()
+                                    .withRuns(next.ledger().retainedRuns(), pruned == null)
+                                    .withUnreadable(Findings.unreadable(newest.manifest())));
+                    next.isRequested(next.isRequested() || inventory.needsRepair());
                 };
         try {
             repository.extendLocks(series.id(), assignment::policy);
@@ -378,8 +374,8 @@ final class BackupWorker implements Runnable {
         }
     }
 
-    private static void end(BackupStatus.Draft next) {
-        next.task = Optional.empty();
-        next.error = "";
+    private static void end(BackupStatusBuilder next) {
+        next.task(Optional.empty());
+        next.error("");
     }
 }

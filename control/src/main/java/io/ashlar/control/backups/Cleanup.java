@@ -157,12 +157,11 @@ public final class Cleanup {
 
     private static BackupStatus without(BackupStatus status, Set<Long> runs, Inventory left) {
         return status.with(next -> {
-            next.damagedRuns = minus(next.damagedRuns, runs::contains);
-            next.ledger =
-                    next.ledger.withRuns(
-                            minus(next.ledger.retainedRuns(), runs::contains),
-                            next.ledger.isDeletionDenied());
-            next.repositoryBytes = left.bytes();
+            next.damagedRuns(minus(next.damagedRuns(), runs::contains));
+            next.ledger(next.ledger().withRuns(
+                            minus(next.ledger().retainedRuns(), runs::contains),
+                            next.ledger().isDeletionDenied()));
+            next.repositoryBytes(left.bytes());
         });
     }
 
@@ -322,11 +321,10 @@ public final class Cleanup {
                             policy.name(),
                             status ->
                                     status.with(next ->
-                                            next.ledger =
-                                                    next.ledger.withLost(
+                                            next.ledger(next.ledger().withLost(
                                                             minus(
-                                                                    next.ledger.lostBackups(),
-                                                                    isMeant))));
+                                                                    next.ledger().lostBackups(),
+                                                                    isMeant)))));
                 }
             }
         }

@@ -124,7 +124,7 @@ public final class Cleanups {
                         policy.name(),
                         status ->
                                 status.with(next ->
-                                        next.task = next.task.map(BackupTask::withoutFailures)));
+                                        next.task(next.task().map(BackupTask::withoutFailures))));
             }
         }
     }

@@ -8,6 +8,7 @@ import io.ashlar.backup.Verifier;
 import io.ashlar.backup.format.IndexPage;
 import io.ashlar.backup.format.Manifest;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupStatusBuilder;
 import io.ashlar.metadata.model.Limits;
 import java.util.Map;
 import java.util.Set;
@@ -23,12 +24,11 @@ final class Findings {
 
     private Findings() {}
 
-    static void record(BackupStatus.Draft next, Inventory inventory) {
-        next.damagedRuns = bounded(inventory.damagedRuns());
-        next.repositoryBytes = inventory.bytes();
-        next.ledger =
-                next.ledger.withRuns(
-                        bounded(inventory.retainedRuns()), next.ledger.isDeletionDenied());
+    static void record(BackupStatusBuilder next, Inventory inventory) {
+        next.damagedRuns(bounded(inventory.damagedRuns()));
+        next.repositoryBytes(inventory.bytes());
+        next.ledger(next.ledger().withRuns(
+                        bounded(inventory.retainedRuns()), next.ledger().isDeletionDenied()));
     }
 
     /** Keeps the highest elements that the control state has room for. */

@@ -11,6 +11,7 @@ import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupSelection;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupStatusBuilder;
 import io.ashlar.metadata.backups.BackupTask;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
@@ -81,7 +82,7 @@ public final class PolicyOperations {
                     name,
                     status ->
                             status.with(
-                                    next -> next.ledger = next.ledger.withLost(new TreeSet<>())));
+                                    next -> next.ledger(next.ledger().withLost(new TreeSet<>()))));
         }
         return show(name);
     }
@@ -133,7 +134,7 @@ public final class PolicyOperations {
                             + " are deleted, or still being imported or restored",
                     "wait for them, or name others with 'ashlar backup policy set'");
         }
-        return request(name, next -> next.isRequested = true);
+        return request(name, next -> next.isRequested(true));
     }
 
     public Schemas.BackupPolicy verify(String name) {
@@ -142,19 +143,19 @@ public final class PolicyOperations {
                     "policy " + name + " has no backup yet",
                     "run 'ashlar backup run " + name + "'");
         }
-        return request(name, next -> next.verification = next.verification.opened());
+        return request(name, next -> next.verification(next.verification().opened()));
     }
 
     /** Also retries a failed task at once. */
-    private Schemas.BackupPolicy request(String name, Consumer<BackupStatus.Draft> change) {
+    private Schemas.BackupPolicy request(String name, Consumer<BackupStatusBuilder> change) {
         PolicyStatuses.update(
                 control,
                 name,
                 status ->
                         status.with(
                                 change.andThen(next -> {
-                                    next.task = next.task.map(BackupTask::withoutFailures);
-                                    next.error = "";
+                                    next.task(next.task().map(BackupTask::withoutFailures));
+                                    next.error("");
                                 })));
         return show(name);
     }

@@ -56,7 +56,7 @@ final class PolicyVerification {
         Inventory after = verifier.finish(newest);
         assignment.update(next -> {
             Findings.record(next, after);
-            next.isRequested |= after.needsRepair();
+            next.isRequested(next.isRequested() || after.needsRepair());
         });
         if (assignment.hasLedger()) {
             for (UUID id : repository.catalog().related(series.id(), newest, LISTING_PATIENCE)) {
@@ -71,12 +71,12 @@ final class PolicyVerification {
         SortedSet<String> stillLost =
                 Findings.stillLost(repository, assignment.policy().status().ledger().lostBackups());
         assignment.update(next -> {
-            next.task = Optional.empty();
-            next.error = "";
-            SortedSet<String> lost = new TreeSet<>(next.ledger.lostBackups());
+            next.task(Optional.empty());
+            next.error("");
+            SortedSet<String> lost = new TreeSet<>(next.ledger().lostBackups());
             lost.retainAll(stillLost);
-            next.ledger = next.ledger.withLost(lost);
-            next.verification = new BackupStatus.Verification(false, "", clock.millis());
+            next.ledger(next.ledger().withLost(lost));
+            next.verification(new BackupStatus.Verification(false, "", clock.millis()));
         });
     }
 
@@ -92,9 +92,9 @@ final class PolicyVerification {
         SortedSet<Long> found = Inventory.of(series, newest).unmarkedDamagedRuns();
         if (!found.isEmpty()) {
             assignment.update(next -> {
-                SortedSet<String> lost = new TreeSet<>(next.ledger.lostBackups());
+                SortedSet<String> lost = new TreeSet<>(next.ledger().lostBackups());
                 found.forEach(run -> lost.add(Backup.id(series.id(), run)));
-                next.ledger = next.ledger.withLost(Findings.bounded(lost));
+                next.ledger(next.ledger().withLost(Findings.bounded(lost)));
             });
         }
         verifier.finish(newest);
@@ -126,11 +126,9 @@ final class PolicyVerification {
             long position = done;
             if (isReportDue.getAsBoolean()) {
                 assignment.update(next -> {
-                    next.task =
-                            next.task.map(task -> task.advanced(position, total).withoutFailures());
-                    next.verification =
-                            new BackupStatus.Verification(
-                                    true, prefix + pack.getKey(), begun.doneMillis());
+                    next.task(next.task().map(task -> task.advanced(position, total).withoutFailures()));
+                    next.verification(new BackupStatus.Verification(
+                                    true, prefix + pack.getKey(), begun.doneMillis()));
                 });
             }
         }

@@ -1,5 +1,6 @@
 package io.ashlar.control.tasks;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
@@ -11,6 +12,7 @@ import java.util.function.BooleanSupplier;
  * @param timeLimit a step that makes no progress for this long is reported as stuck
  * @param cleanup runs after the last step
  */
+@RecordBuilder
 public record Task(
         String name,
         Duration interval,
@@ -18,7 +20,7 @@ public record Task(
         BooleanSupplier mayRun,
         Duration timeLimit,
         boolean needsPlatformThread,
-        Runnable cleanup) {
+        Runnable cleanup) implements TaskBuilder.With {
     /** The result of a task's last step. */
     public static final Duration END = Duration.ofNanos(-1);
 
@@ -64,29 +66,20 @@ public record Task(
 
     /** Steps start only on the Raft leader. One that has started may outlast the leadership. */
     public Task onLeader(BooleanSupplier isLeader) {
-        return new Task(name, interval, step, isLeader, timeLimit, needsPlatformThread, cleanup);
+        return withMayRun(isLeader);
     }
 
     /** For steps that copy data, and so may take hours. */
     public Task withoutTimeLimit() {
-        return new Task(
-                name,
-                interval,
-                step,
-                mayRun,
-                Duration.ofNanos(Long.MAX_VALUE),
-                needsPlatformThread,
-                cleanup);
+        return withTimeLimit(Duration.ofNanos(Long.MAX_VALUE));
     }
 
     /** For steps that may hang in a file system, or must not wait for a carrier thread. */
     public Task onPlatformThread() {
-        return new Task(name, interval, step, mayRun, timeLimit, true, cleanup);
+        return withNeedsPlatformThread(true);
     }
 
-    public Task withCleanup(Runnable last) {
-        return new Task(name, interval, step, mayRun, timeLimit, needsPlatformThread, last);
-    }
+    
 
     /** Restarts the time limit of the step that calls it. Does nothing outside a step. */
     public static void noteProgress() {

@@ -70,7 +70,7 @@ class BackupFaultsTest {
             store.objects.putAll(before);
             ModelCluster one = cluster.copy();
             ModelCluster other = cluster.copy();
-            other.request(next -> next.nextRun += site.random.nextInt(2));
+            other.request(next -> next.nextRun(next.nextRun() + site.random.nextInt(2)));
             one.client.pauseAfter(request, () -> hasPaused.set(!other.backUp().isEmpty()));
             String id = one.backUp();
             assertThat(site.assertAllRestore()).contains(id, other.lastId());
@@ -150,7 +150,7 @@ class BackupFaultsTest {
         store.corrupt(manifest(1));
         store.deniesExtensions = true;
 
-        cluster.request(next -> next.isRequested = true);
+        cluster.request(next -> next.isRequested(true));
 
         assertThat(cluster.settle()).isFalse();
         assertThat(cluster.status().error()).contains("denied");
@@ -239,7 +239,7 @@ class BackupFaultsTest {
         long used = store.usedBytes();
         store.capacity = used + 2600;
         cluster.slices.replaceAll((_, seed) -> seed + 1);
-        cluster.request(next -> next.isRequested = true);
+        cluster.request(next -> next.isRequested(true));
         assertThat(cluster.settle()).isFalse();
         assertThat(store.usedBytes()).isEqualTo(used);
     }
@@ -272,7 +272,7 @@ class BackupFaultsTest {
         assertThat(older.status().ledger().lostBackups()).containsExactly(former);
 
         ModelCluster forgetful = older.copy();
-        forgetful.request(next -> next.ledger = next.ledger.withLost(new TreeSet<>()));
+        forgetful.request(next -> next.ledger(next.ledger().withLost(new TreeSet<>())));
         forgetful.verify();
         assertThat(forgetful.status().ledger().lostBackups()).isEmpty();
 
@@ -290,7 +290,7 @@ class BackupFaultsTest {
         older.backUp();
         String cursor =
                 Backup.id(cluster.status().series()) + "/" + packs.getFirst().replaceAll(".*/", "");
-        older.request(next -> next.verification = new BackupStatus.Verification(true, cursor, 0));
+        older.request(next -> next.verification(new BackupStatus.Verification(true, cursor, 0)));
         older.client.read.clear();
 
         assertThat(older.settle()).isTrue();

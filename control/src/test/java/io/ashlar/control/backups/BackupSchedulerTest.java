@@ -14,6 +14,7 @@ import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupStatusBuilder;
 import io.ashlar.metadata.backups.BackupTask;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.volumes.SnapshotRecord;
@@ -96,15 +97,15 @@ class BackupSchedulerTest {
     }
 
     /** Does what the worker would. */
-    private void update(Consumer<BackupStatus.Draft> change) {
+    private void update(Consumer<BackupStatusBuilder> change) {
         new Assignment(metadata, System::nanoTime, "db", task().id(), task().kind()).update(change);
     }
 
     private void complete() {
         update(next -> {
-            next.last = next.running;
-            next.running = Optional.empty();
-            next.task = Optional.empty();
+            next.last(next.running());
+            next.running(Optional.empty());
+            next.task(Optional.empty());
         });
     }
 
@@ -166,7 +167,7 @@ class BackupSchedulerTest {
         Assignment first =
                 new Assignment(metadata, System::nanoTime, "db", task().id(), task().kind());
         for (int failures = 1; failures <= 3; failures++) {
-            update(next -> next.task = next.task.map(BackupTask::failed));
+            update(next -> next.task(next.task().map(BackupTask::failed)));
             runFor(5 << (failures - 1));
             assertThat(task().isFailed()).isTrue();
             runFor(1);
@@ -174,7 +175,7 @@ class BackupSchedulerTest {
         }
 
         assertThat(status().running().orElseThrow().number()).isEqualTo(1);
-        assertThatThrownBy(() -> first.update(next -> next.error = "late"))
+        assertThatThrownBy(() -> first.update(next -> next.error("late")))
                 .isInstanceOf(CancellationException.class);
     }
 
@@ -202,7 +203,7 @@ class BackupSchedulerTest {
         complete();
         runFor(1);
         assertThat(task().kind()).isEqualTo(BackupTask.Kind.VERIFY);
-        update(next -> next.verification = new BackupStatus.Verification(true, "pack", 0));
+        update(next -> next.verification(new BackupStatus.Verification(true, "pack", 0)));
 
         millis += HOUR;
         runFor(1);

@@ -18,6 +18,7 @@ import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupStatusBuilder;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.testsupport.FakeMetadata;
 import io.ashlar.testsupport.FakeSnapshots;
@@ -130,7 +131,7 @@ final class ModelCluster {
         }
     }
 
-    void request(Consumer<BackupStatus.Draft> change) {
+    void request(Consumer<BackupStatusBuilder> change) {
         metadata.apply(
                 new BackupCommand.SetBackupStatus(
                         policy().name(), policy().revision(), status().with(change)));
@@ -140,13 +141,13 @@ final class ModelCluster {
     String backUp() {
         site.millis += ModelSite.DAY;
         write(2);
-        request(next -> next.isRequested = true);
+        request(next -> next.isRequested(true));
         assertThat(settle()).as("%s", status()).isTrue();
         return lastId();
     }
 
     void verify() {
-        request(next -> next.verification = next.verification.opened());
+        request(next -> next.verification(next.verification().opened()));
         assertThat(settle()).as("%s", status()).isTrue();
     }
 

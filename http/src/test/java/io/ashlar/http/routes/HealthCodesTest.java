@@ -28,6 +28,7 @@ import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.backups.BackupRun;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupStatusBuilder;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -431,7 +432,7 @@ class HealthCodesTest extends ApiFixture {
                 var last =
                         new BackupRun(
                                 1, System.currentTimeMillis() - 120_000, new TreeMap<>(), "", 0, 0);
-                backUp(0, status -> status.last = Optional.of(last));
+                backUp(0, status -> status.last(Optional.of(last)));
                 lockRepository(60);
                 yield new Problem("repository/nas", () -> lockRepository(3600));
             }
@@ -482,22 +483,20 @@ class HealthCodesTest extends ApiFixture {
                     mirror(next -> next.problems = new Mirror.Problems(true, "", ""));
             case MIRROR_MISMATCH ->
                     mirror(next ->
-                            next.verification =
-                                    new Mirror.Verification(
-                                            Optional.empty(), 0, "volume db differs"));
+                            next.verification(new Mirror.Verification(
+                                            Optional.empty(), 0, "volume db differs")));
             case VOLUME_BACKUP_FAILED ->
-                    backUp(0, status -> status.error = "the server is full; free some space");
+                    backUp(0, status -> status.error("the server is full; free some space"));
             case VOLUME_BACKUP_OVERDUE -> backUp(Duration.ofHours(3).toMillis(), _ -> {});
             case VOLUME_BACKUP_DISPLACED -> displaceBackups();
             case VOLUME_BACKUP_DAMAGED ->
-                    backUp(0, status -> status.damagedRuns = new TreeSet<>(List.of(1L)));
+                    backUp(0, status -> status.damagedRuns(new TreeSet<>(List.of(1L))));
             case VOLUME_BACKUP_LOST ->
                     backUp(
                             0,
                             status ->
-                                    status.ledger =
-                                            status.ledger.withLost(
-                                                    new TreeSet<>(List.of("0000000a-1"))));
+                                    status.ledger(status.ledger().withLost(
+                                                    new TreeSet<>(List.of("0000000a-1")))));
             case VOLUME_NOT_BACKED_UP -> {
                 backUp(0, _ -> {});
                 change("DELETE", "/v1/volumes/db", "");
@@ -654,10 +653,9 @@ class HealthCodesTest extends ApiFixture {
         backUp(
                 0,
                 status -> {
-                    status.last = Optional.of(new BackupRun(9, now, new TreeMap<>(), "", 0, 0));
-                    status.ledger =
-                            status.ledger.withExtra(
-                                    new TreeSet<>(List.of(now - 7_200_000, now - 1, now)));
+                    status.last(Optional.of(new BackupRun(9, now, new TreeMap<>(), "", 0, 0)));
+                    status.ledger(status.ledger().withExtra(
+                                    new TreeSet<>(List.of(now - 7_200_000, now - 1, now))));
                 });
         change("PATCH", "/v1/locks", "{'delaySeconds': 3600}");
         var ignored = new HealthMute("VOLUME_BACKUP_DISPLACED", "", Long.MAX_VALUE);
@@ -668,7 +666,7 @@ class HealthCodesTest extends ApiFixture {
     }
 
     /** An hourly policy of that age. A successful backup resolves its problem. */
-    private Problem backUp(long ageMillis, Consumer<BackupStatus.Draft> problem) {
+    private Problem backUp(long ageMillis, Consumer<BackupStatusBuilder> problem) {
         change("POST", "/v1/volumes", "{'name': 'db', 'size': '1MiB'}");
         Sealed secrets = KEYS.keys().seal("", new byte[1]);
         metadata.apply(
@@ -686,7 +684,7 @@ class HealthCodesTest extends ApiFixture {
                         new UUID(1, 1),
                         now - ageMillis));
         BackupStatus begun = metadata.state().backups().policies().get("hourly").status();
-        Consumer<Consumer<BackupStatus.Draft>> set =
+        Consumer<Consumer<BackupStatusBuilder>> set =
                 change ->
                         metadata.apply(
                                 new BackupCommand.SetBackupStatus(
@@ -700,7 +698,7 @@ class HealthCodesTest extends ApiFixture {
         set.accept(problem);
         var run = new BackupRun(1, now, new TreeMap<>(), "", 0, 0);
         return new Problem(
-                "policy/hourly", () -> set.accept(status -> status.last = Optional.of(run)));
+                "policy/hourly", () -> set.accept(status -> status.last(Optional.of(run))));
     }
 
     private Problem mirror(Consumer<Mirror.Draft> problem) {

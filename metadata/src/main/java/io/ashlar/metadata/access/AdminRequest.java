@@ -1,5 +1,6 @@
 package io.ashlar.metadata.access;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.NodeId;
 
 /**
@@ -16,6 +17,7 @@ import io.ashlar.common.NodeId;
  * @param detail query and body, without secrets
  * @param token the name of the API token that authenticated it; empty if none did
  */
+@RecordBuilder
 public record AdminRequest(
         String key,
         int step,
@@ -26,7 +28,7 @@ public record AdminRequest(
         String user,
         String action,
         String detail,
-        String token) {
+        String token) implements AdminRequestBuilder.With {
     /** Without a token. */
     public AdminRequest(
             String key,

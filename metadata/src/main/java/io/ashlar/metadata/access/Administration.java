@@ -1,5 +1,6 @@
 package io.ashlar.metadata.access;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.metadata.health.EventLog;
 import io.ashlar.metadata.health.HealthMute;
 import io.ashlar.metadata.health.NotificationChannel;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  *     audit}, in order; empty before format version 3
  * @param failover the setting of the failover timers
  */
+@RecordBuilder
 public record Administration(
         List<AuditEntry> audit,
         SortedMap<String, DoneRequest> requests,
@@ -34,7 +36,7 @@ public record Administration(
         EventLog eventLog,
         List<AuditEntry> displacedAudit,
         SortedMap<String, NotificationChannel> channels,
-        FailoverMode failover) {
+        FailoverMode failover) implements AdministrationBuilder.With {
     /** No number of voters is set: three, or as many as there are. */
     public static final int VOTERS_AUTO = 0;
 
@@ -65,19 +67,12 @@ public record Administration(
                 FailoverMode.AUTO);
     }
 
-    public Administration withMutes(List<HealthMute> newMutes) {
-        return new Administration(
-                audit, requests, newMutes, voters, eventLog, displacedAudit, channels, failover);
-    }
+    
 
-    public Administration withVoters(int count) {
-        return new Administration(
-                audit, requests, mutes, count, eventLog, displacedAudit, channels, failover);
-    }
+    
 
     public Administration with(FailoverMode mode) {
-        return new Administration(
-                audit, requests, mutes, voters, eventLog, displacedAudit, channels, mode);
+        return withFailover(mode);
     }
 
     /** An even number tolerates no more failures than the odd one below it. */
@@ -86,8 +81,7 @@ public record Administration(
     }
 
     public Administration with(EventLog log) {
-        return new Administration(
-                audit, requests, mutes, voters, log, displacedAudit, channels, failover);
+        return withEventLog(log);
     }
 
     /** A full log drops its oldest entry. */
@@ -95,15 +89,7 @@ public record Administration(
         List<AuditEntry> more = new ArrayList<>(audit);
         more.add(entry);
         int excess = Math.max(0, more.size() - Limits.AUDIT_ENTRIES_MAX);
-        return new Administration(
-                more.subList(excess, more.size()),
-                requests,
-                mutes,
-                voters,
-                eventLog,
-                displacedAudit,
-                channels,
-                failover);
+        return withAudit(more.subList(excess, more.size()));
     }
 
     /**
@@ -124,20 +110,14 @@ public record Administration(
         return with(entry).withDisplacedAudit(displaced);
     }
 
-    public Administration withDisplacedAudit(List<AuditEntry> entries) {
-        return new Administration(
-                audit, requests, mutes, voters, eventLog, entries, channels, failover);
-    }
+    
 
     /** All entries of the audit log that are kept, in order. */
     public List<AuditEntry> wholeAudit() {
         return Stream.concat(displacedAudit.stream(), audit.stream()).toList();
     }
 
-    public Administration withRequests(SortedMap<String, DoneRequest> others) {
-        return new Administration(
-                audit, others, mutes, voters, eventLog, displacedAudit, channels, failover);
-    }
+    
 
     public Administration with(String key, DoneRequest request) {
         SortedMap<String, DoneRequest> kept = requests;
@@ -155,8 +135,5 @@ public record Administration(
         return withRequests(SortedMaps.with(kept, key, request));
     }
 
-    public Administration withChannels(SortedMap<String, NotificationChannel> others) {
-        return new Administration(
-                audit, requests, mutes, voters, eventLog, displacedAudit, others, failover);
-    }
+    
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.access;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.metadata.model.Names;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param scopes requested besides {@code openid}; empty for the usual ones that the provider has
  * @param clientSecret empty for a public client
  */
+@RecordBuilder
 public record SsoSettings(
         String issuer,
         String clientId,
@@ -25,7 +27,7 @@ public record SsoSettings(
         long sessionSeconds,
         List<Grant> grants,
         List<String> scopes,
-        Optional<Sealed> clientSecret) {
+        Optional<Sealed> clientSecret) implements SsoSettingsBuilder.With {
 
     private static final int TEXT_MAX = 512;
     private static final int CERTIFICATES_MAX = 16 << 10;
@@ -71,15 +73,7 @@ public record SsoSettings(
     }
 
     public SsoSettings with(Sealed secret) {
-        return new SsoSettings(
-                issuer,
-                clientId,
-                caCertificates,
-                groupsClaim,
-                sessionSeconds,
-                grants,
-                scopes,
-                Optional.of(secret));
+        return withClientSecret(Optional.of(secret));
     }
 
     /** The problem and its remedy; null if the settings are valid. */

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.backups;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.volumes.VolumeLookup;
@@ -44,14 +45,15 @@ public record BackupPolicy(
      * @param bytesPerSecond limits uploads and verification; 0 for no limit
      * @param verifySeconds the time between verifications; 0 for none
      */
-    public record Settings(
+    @RecordBuilder
+public record Settings(
             String repository,
             long everySeconds,
             long atSeconds,
             Keep keep,
             long bytesPerSecond,
             long verifySeconds,
-            BackupSelection selection) {
+            BackupSelection selection) implements BackupPolicySettingsBuilder.With {
         /** With only the settings of format version 2. */
         public Settings(
                 String repository,
@@ -71,14 +73,7 @@ public record BackupPolicy(
         }
 
         public Settings with(BackupSelection other) {
-            return new Settings(
-                    repository,
-                    everySeconds,
-                    atSeconds,
-                    keep,
-                    bytesPerSecond,
-                    verifySeconds,
-                    other);
+            return withSelection(other);
         }
 
         public int formatVersion() {

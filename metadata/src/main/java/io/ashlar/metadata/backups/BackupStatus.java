@@ -1,5 +1,6 @@
 package io.ashlar.metadata.backups;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.Check;
 import io.ashlar.metadata.model.Limits;
 import java.util.Collections;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * @param repositoryBytes what the series occupies
  * @param ledger anything but {@link Ledger#NONE} needs format version 3
  */
+@RecordBuilder
 public record BackupStatus(
         UUID series,
         long sinceMillis,
@@ -38,7 +40,7 @@ public record BackupStatus(
         String error,
         SortedSet<Long> damagedRuns,
         long repositoryBytes,
-        Ledger ledger) {
+        Ledger ledger) implements BackupStatusBuilder.With {
     /**
      * What the cluster knows about the repository, so that it notices a loss of all objects.
      *
@@ -161,51 +163,5 @@ public record BackupStatus(
                 Ledger.NONE);
     }
 
-    public BackupStatus with(Consumer<Draft> change) {
-        Draft next = new Draft(this);
-        change.accept(next);
-        return new BackupStatus(
-                series,
-                sinceMillis,
-                next.nextRun,
-                next.dueMillis,
-                next.isRequested,
-                next.task,
-                next.running,
-                next.last,
-                next.verification,
-                next.error,
-                next.damagedRuns,
-                next.repositoryBytes,
-                next.ledger);
-    }
 
-    /** A mutable copy. */
-    public static final class Draft {
-        public long nextRun;
-        public long dueMillis;
-        public boolean isRequested;
-        public Optional<BackupTask> task;
-        public Optional<BackupRun> running;
-        public Optional<BackupRun> last;
-        public Verification verification;
-        public String error;
-        public SortedSet<Long> damagedRuns;
-        public long repositoryBytes;
-        public Ledger ledger;
-
-        private Draft(BackupStatus from) {
-            nextRun = from.nextRun;
-            dueMillis = from.dueMillis;
-            isRequested = from.isRequested;
-            task = from.task;
-            running = from.running;
-            last = from.last;
-            verification = from.verification;
-            error = from.error;
-            damagedRuns = from.damagedRuns;
-            repositoryBytes = from.repositoryBytes;
-            ledger = from.ledger;
-        }
-    }
 }

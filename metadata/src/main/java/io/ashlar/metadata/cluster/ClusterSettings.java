@@ -1,5 +1,6 @@
 package io.ashlar.metadata.cluster;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.Check;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param trash how long deleted volumes can be restored; whole milliseconds, zero disables the
  *     trash
  */
+@RecordBuilder
 public record ClusterSettings(
         Duration away,
         int movesPerNodeMax,
@@ -28,7 +30,7 @@ public record ClusterSettings(
         long copyBytesPerSecondMin,
         long copyBytesPerSecondMax,
         boolean explicitAlua,
-        Duration trash) {
+        Duration trash) implements ClusterSettingsBuilder.With {
     public static final Duration AWAY_MIN = Duration.ofSeconds(1);
     public static final Duration AWAY_MAX = Duration.ofDays(365);
     public static final Duration TRASH_MAX = Duration.ofDays(365);
@@ -74,38 +76,11 @@ public record ClusterSettings(
                 trash.getNano() % 1_000_000 == 0, "trash %s, whole milliseconds are needed", trash);
     }
 
-    public ClusterSettings withExplicitAlua(boolean isExplicit) {
-        return new ClusterSettings(
-                away,
-                movesPerNodeMax,
-                rebalances,
-                copyBytesPerSecondMin,
-                copyBytesPerSecondMax,
-                isExplicit,
-                trash);
-    }
+    
 
-    public ClusterSettings withAway(Duration time) {
-        return new ClusterSettings(
-                time,
-                movesPerNodeMax,
-                rebalances,
-                copyBytesPerSecondMin,
-                copyBytesPerSecondMax,
-                explicitAlua,
-                trash);
-    }
+    
 
-    public ClusterSettings withTrash(Duration time) {
-        return new ClusterSettings(
-                away,
-                movesPerNodeMax,
-                rebalances,
-                copyBytesPerSecondMin,
-                copyBytesPerSecondMax,
-                explicitAlua,
-                time);
-    }
+    
 
     /** The problem and its remedy if the settings are invalid; otherwise null. */
     public @Nullable String problem() {

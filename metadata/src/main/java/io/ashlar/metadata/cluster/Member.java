@@ -1,5 +1,6 @@
 package io.ashlar.metadata.cluster;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
@@ -11,7 +12,8 @@ import java.util.UUID;
  *
  * @param bootId the host's boot when the member was configured
  */
-public record Member(NodeId node, long incarnation, UUID bootId, DeviceId device) {
+@RecordBuilder
+public record Member(NodeId node, long incarnation, UUID bootId, DeviceId device) implements MemberBuilder.With {
     public ProcessId process() {
         return new ProcessId(node, incarnation);
     }

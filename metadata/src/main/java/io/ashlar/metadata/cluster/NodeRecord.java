@@ -1,5 +1,6 @@
 package io.ashlar.metadata.cluster;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
@@ -30,6 +31,7 @@ import java.util.UUID;
  * @param controllerRange the range of NVMe controller ids that it has claimed; 0 if none. See
  *     {@code ControllerRanges}
  */
+@RecordBuilder
 public record NodeRecord(
         NodeId id,
         long incarnation,
@@ -40,7 +42,7 @@ public record NodeRecord(
         AdminState adminState,
         Settings settings,
         int controllerRange,
-        NodeTraits traits) {
+        NodeTraits traits) implements NodeRecordBuilder.With {
     private static final long GIB = 1L << 30;
 
     public NodeRecord {
@@ -132,28 +134,12 @@ public record NodeRecord(
     public NodeRecord withDrainingDevices(SortedSet<DeviceId> devices) {
         return with(
                 adminState,
-                new Settings(
-                        settings.weight,
-                        settings.failureDomain,
-                        settings.heir,
-                        devices,
-                        settings.site,
-                        settings.classes));
+                settings.withDrainingDevices(devices));
     }
 
     /** The same process with other devices: one has failed, or was replaced. */
     public NodeRecord withDevices(SequencedMap<DeviceId, Long> others) {
-        return new NodeRecord(
-                id,
-                incarnation,
-                bootId,
-                configuredDomain,
-                addresses,
-                others,
-                adminState,
-                settings,
-                controllerRange,
-                traits);
+        return withDeviceBytes(others);
     }
 
     /** The same process with one NVMe portal; none if the address is empty. */
@@ -172,24 +158,14 @@ public record NodeRecord(
     }
 
     private NodeRecord withPortals(List<String> iscsi, List<String> nvme, List<String> rdma) {
-        return new NodeRecord(
-                id,
-                incarnation,
-                bootId,
-                configuredDomain,
-                new Addresses(
+        return withAddresses(new Addresses(
                         iscsi,
                         addresses.data(),
                         addresses.liveness(),
                         addresses.raft(),
                         addresses.api(),
                         nvme,
-                        rdma),
-                deviceBytes,
-                adminState,
-                settings,
-                controllerRange,
-                traits);
+                        rdma));
     }
 
     /** Whether hosts reach it by NVMe. */
@@ -203,54 +179,20 @@ public record NodeRecord(
     }
 
     public NodeRecord with(AdminState state, Settings other) {
-        return new NodeRecord(
-                id,
-                incarnation,
-                bootId,
-                configuredDomain,
-                addresses,
-                deviceBytes,
-                state,
-                other,
-                controllerRange,
-                traits);
+        return with().adminState(state).settings(other).build();
     }
 
-    public NodeRecord withControllerRange(int range) {
-        return new NodeRecord(
-                id,
-                incarnation,
-                bootId,
-                configuredDomain,
-                addresses,
-                deviceBytes,
-                adminState,
-                settings,
-                range,
-                traits);
-    }
+    
 
     public NodeRecord with(NodeTraits other) {
-        return new NodeRecord(
-                id,
-                incarnation,
-                bootId,
-                configuredDomain,
-                addresses,
-                deviceBytes,
-                adminState,
-                settings,
-                controllerRange,
-                other);
+        return withTraits(other);
     }
 
     public NodeRecord with(Settings other) {
         return with(adminState, other);
     }
 
-    public NodeRecord withAdminState(AdminState state) {
-        return with(state, settings);
-    }
+    
 
     /**
      * An administrator's overrides of a node's configuration and capacity.
@@ -262,13 +204,14 @@ public record NodeRecord(
      * @param site empty for the one in its configuration
      * @param classes of those devices whose reported class does not apply
      */
-    public record Settings(
+    @RecordBuilder
+public record Settings(
             int weight,
             String failureDomain,
             Optional<NodeId> heir,
             SortedSet<DeviceId> drainingDevices,
             String site,
-            SortedMap<DeviceId, DeviceClass> classes) {
+            SortedMap<DeviceId, DeviceClass> classes) implements NodeRecordSettingsBuilder.With {
         public static final Settings NONE = new Settings(0, "", Optional.empty());
 
         public Settings {
@@ -281,21 +224,15 @@ public record NodeRecord(
             this(weight, failureDomain, heir, new TreeSet<>(), "", new TreeMap<>());
         }
 
-        public Settings withHeir(Optional<NodeId> other) {
-            return new Settings(weight, failureDomain, other, drainingDevices, site, classes);
-        }
+        
 
         public Settings withWeightAndDomain(int otherWeight, String domain) {
-            return new Settings(otherWeight, domain, heir, drainingDevices, site, classes);
+            return with().weight(otherWeight).failureDomain(domain).build();
         }
 
-        public Settings withSite(String other) {
-            return new Settings(weight, failureDomain, heir, drainingDevices, other, classes);
-        }
+        
 
-        public Settings withClasses(SortedMap<DeviceId, DeviceClass> others) {
-            return new Settings(weight, failureDomain, heir, drainingDevices, site, others);
-        }
+        
     }
 
     /** The state that an administrator has requested for a node. */

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.cluster;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -25,6 +26,7 @@ import java.util.TreeSet;
  * @param index the log index of the command that made this configuration
  * @param restarts none before format version 4
  */
+@RecordBuilder
 public record PgConfig(
         PgId id,
         long epoch,
@@ -35,7 +37,7 @@ public record PgConfig(
         SortedSet<NodeId> targets,
         long targetsIndex,
         long index,
-        RestartPoints restarts) {
+        RestartPoints restarts) implements PgConfigBuilder.With {
     public PgConfig {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         targets = Collections.unmodifiableSortedSet(new TreeSet<>(targets));
@@ -66,17 +68,7 @@ public record PgConfig(
     }
 
     public PgConfig with(RestartPoints points) {
-        return new PgConfig(
-                id,
-                epoch,
-                primaryEpoch,
-                primary,
-                members,
-                preferred,
-                targets,
-                targetsIndex,
-                index,
-                points);
+        return withRestarts(points);
     }
 
     /** Whether this very process is a member. */
@@ -90,9 +82,7 @@ public record PgConfig(
      * members in a new term. Learners start again, since the targets' index changes.
      */
     public PgConfig afterSplit(PgId group, long at) {
-        return new PgConfig(
-                group, epoch + 1, epoch + 1, primary, members, preferred, targets, at, at,
-                restarts);
+        return with().id(group).epoch(epoch + 1).primaryEpoch(epoch + 1).targetsIndex(at).index(at).build();
     }
 
     /** The planned placement. */

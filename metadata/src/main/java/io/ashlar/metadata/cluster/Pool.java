@@ -1,5 +1,6 @@
 package io.ashlar.metadata.cluster;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.Striping;
 
@@ -14,6 +15,7 @@ import io.ashlar.common.Striping;
  * @param inSyncMinWanted higher than {@code inSyncMin} until every group has that many members
  * @param compression of what is written from now on; may change
  */
+@RecordBuilder
 public record Pool(
         int id,
         String name,
@@ -25,7 +27,7 @@ public record Pool(
         PoolCoding coding,
         PoolLayout layout,
         FragmentInventory inventory,
-        PoolDamage damage) {
+        PoolDamage damage) implements PoolBuilder.With {
     /** A new pool. */
     public Pool(
             int id,
@@ -65,107 +67,30 @@ public record Pool(
     }
 
     public Pool with(Compression changed) {
-        return new Pool(
-                id,
-                name,
-                striping,
-                replicas,
-                inSyncMin,
-                inSyncMinWanted,
-                changed,
-                coding,
-                layout,
-                inventory,
-                damage);
+        return withCompression(changed);
     }
 
     public Pool with(Striping changed) {
-        return new Pool(
-                id,
-                name,
-                changed,
-                replicas,
-                inSyncMin,
-                inSyncMinWanted,
-                compression,
-                coding,
-                layout,
-                inventory,
-                damage);
+        return withStriping(changed);
     }
 
     public Pool withReplicas(int count, int min, int minWanted) {
-        return new Pool(
-                id,
-                name,
-                striping,
-                count,
-                min,
-                minWanted,
-                compression,
-                coding,
-                layout,
-                inventory,
-                damage);
+        return with().replicas(count).inSyncMin(min).inSyncMinWanted(minWanted).build();
     }
 
     public Pool with(PoolCoding changed) {
-        return new Pool(
-                id,
-                name,
-                striping,
-                replicas,
-                inSyncMin,
-                inSyncMinWanted,
-                compression,
-                changed,
-                layout,
-                inventory,
-                damage);
+        return withCoding(changed);
     }
 
     public Pool with(PoolLayout changed) {
-        return new Pool(
-                id,
-                name,
-                striping,
-                replicas,
-                inSyncMin,
-                inSyncMinWanted,
-                compression,
-                coding,
-                changed,
-                inventory,
-                damage);
+        return withLayout(changed);
     }
 
     public Pool with(FragmentInventory changed) {
-        return new Pool(
-                id,
-                name,
-                striping,
-                replicas,
-                inSyncMin,
-                inSyncMinWanted,
-                compression,
-                coding,
-                layout,
-                changed,
-                damage);
+        return withInventory(changed);
     }
 
     public Pool with(PoolDamage changed) {
-        return new Pool(
-                id,
-                name,
-                striping,
-                replicas,
-                inSyncMin,
-                inSyncMinWanted,
-                compression,
-                coding,
-                layout,
-                inventory,
-                changed);
+        return withDamage(changed);
     }
 }

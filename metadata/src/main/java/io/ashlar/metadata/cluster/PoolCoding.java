@@ -1,5 +1,6 @@
 package io.ashlar.metadata.cluster;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
  * @param revision the log index of the last change
  * @param left the groups that have not adapted to this revision
  */
+@RecordBuilder
 public record PoolCoding(
         Optional<ErasureCode> code,
         long coldSeconds,
@@ -32,7 +34,7 @@ public record PoolCoding(
         int parityMin,
         boolean isBalancing,
         long revision,
-        GroupSet left) {
+        GroupSet left) implements PoolCodingBuilder.With {
     public static final long COLD_SECONDS_DEFAULT = 3600;
     public static final long COLD_SECONDS_MAX = 365 * 86_400;
 
@@ -76,14 +78,11 @@ public record PoolCoding(
         return code.isPresent() && layout.openDomains() >= code.get().width();
     }
 
-    public PoolCoding withColdSeconds(long seconds) {
-        return new PoolCoding(
-                code, seconds, layout, holders, parityMin, isBalancing, revision, left);
-    }
+    
 
     /** The same, with a balance due. */
     public PoolCoding unbalanced() {
-        return new PoolCoding(code, coldSeconds, layout, holders, parityMin, false, revision, left);
+        return withIsBalancing(false);
     }
 
     /** A new revision, which all of these groups have yet to adapt to. */
@@ -110,15 +109,7 @@ public record PoolCoding(
     public PoolCoding recovered(
             Collection<NodeRecord> nodes, long index, Collection<PgConfig> groups) {
         var unknown =
-                new PoolCoding(
-                        code,
-                        coldSeconds,
-                        layout,
-                        holders,
-                        isActive() ? parityMin : 1,
-                        false,
-                        index,
-                        left);
+                with().parityMin(isActive() ? parityMin : 1).isBalancing(false).revision(index).build();
         return unknown.revised(code, FragmentLayout.of(nodes, _ -> false), false, index, groups)
                 .withAllDevicesOf(nodes);
     }
@@ -126,8 +117,7 @@ public record PoolCoding(
     private PoolCoding withAllDevicesOf(Collection<NodeRecord> nodes) {
         TreeMap<DeviceId, NodeId> all = new TreeMap<>(holders);
         nodes.forEach(node -> node.devices().forEach(device -> all.put(device, node.id())));
-        return new PoolCoding(
-                code, coldSeconds, layout, all, parityMin, isBalancing, revision, left);
+        return withHolders(all);
     }
 
     /**
@@ -137,20 +127,11 @@ public record PoolCoding(
      */
     public PoolCoding withLeft(GroupSet groups, boolean hasRemnants) {
         if (!groups.isEmpty()) {
-            return new PoolCoding(
-                    code, coldSeconds, layout, holders, parityMin, isBalancing, revision, groups);
+            return withLeft(groups);
         }
         return code.isEmpty() && !hasRemnants
                 ? NONE
-                : new PoolCoding(
-                        code,
-                        coldSeconds,
-                        layout,
-                        layout.devices(),
-                        code.map(ErasureCode::parity).orElse(parityMin),
-                        isBalancing,
-                        revision,
-                        groups);
+                : with().holders(layout.devices()).parityMin(code.map(ErasureCode::parity).orElse(parityMin)).left(groups).build();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.jobs;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
@@ -54,7 +55,8 @@ public sealed interface JobKind {
      * @param held the access epoch at which the owner has been holding I/O since that freeze; 0 if
      *     it is not holding
      */
-    record MovePool(
+    @RecordBuilder
+record MovePool(
             VolumeId volume,
             int pool,
             int base,
@@ -63,7 +65,7 @@ public sealed interface JobKind {
             long copying,
             long frozen,
             long held)
-            implements JobKind {
+            implements JobKind, JobKindMovePoolBuilder.With {
         /** A move that has not started. */
         public static MovePool to(VolumeId volume, int pool, int base) {
             return new MovePool(volume, pool, base, 0, 0, 0, 0, 0);
@@ -85,21 +87,21 @@ public sealed interface JobKind {
         }
 
         public MovePool toCopy(long layer) {
-            return new MovePool(volume, pool, base, first, copied, layer, frozen, held);
+            return withCopying(layer);
         }
 
         public MovePool onCopied() {
             long oldest = first == 0 ? copying : first;
-            return new MovePool(volume, pool, base, oldest, copying, 0, frozen, held);
+            return with().first(oldest).copied(copying).copying(0).build();
         }
 
         public MovePool onFrozen(long layer, long epoch) {
-            return new MovePool(volume, pool, base, first, copied, copying, layer, epoch);
+            return with().frozen(layer).held(epoch).build();
         }
 
         /** The owner may have resumed, so newer writes may be in no frozen layer. */
         public MovePool released() {
-            return new MovePool(volume, pool, base, first, copied, copying, frozen, 0);
+            return withHeld(0);
         }
     }
 

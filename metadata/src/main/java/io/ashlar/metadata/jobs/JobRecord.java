@@ -1,5 +1,6 @@
 package io.ashlar.metadata.jobs;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.metadata.cluster.GroupSet;
 import io.ashlar.metadata.model.JobStamp;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param ended when and by whom; null while it is open
  * @param index log index of the last change
  */
+@RecordBuilder
 public record JobRecord(
         long id,
         JobKind kind,
@@ -25,7 +27,7 @@ public record JobRecord(
         GroupSet left,
         JobStamp started,
         @Nullable JobStamp ended,
-        long index) {
+        long index) implements JobRecordBuilder.With {
     /** The state of a job. */
     public enum State {
         RUNNING,
@@ -58,7 +60,7 @@ public record JobRecord(
     public JobRecord paused(boolean isPaused, long at) {
         State next = isPaused ? State.PAUSED : State.RUNNING;
         JobKind now = kind instanceof JobKind.MovePool move ? move.released() : kind;
-        return new JobRecord(id, now, next, note, done, total, left, started, null, at);
+        return with().kind(now).state(next).ended(null).index(at).build();
     }
 
     /** A copy with new progress. */
@@ -85,6 +87,6 @@ public record JobRecord(
 
     /** An ended copy. */
     public JobRecord ended(State how, String why, JobStamp stamp, long at) {
-        return new JobRecord(id, kind, how, why, done, total, GroupSet.EMPTY, started, stamp, at);
+        return with().state(how).note(why).left(GroupSet.EMPTY).ended(stamp).index(at).build();
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.locks;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.Command;
@@ -18,13 +19,14 @@ import java.util.SortedMap;
  * @param trash volumes that may not be purged yet
  * @param pending oldest first
  */
+@RecordBuilder
 public record LockBook(
         long clockMillis,
         LockSettings settings,
         SortedMap<VolumeId, SortedMap<Long, Deadline>> snapshots,
         SortedMap<VolumeId, Deadline> trash,
         List<PendingChange> pending,
-        List<ReleaseVote> votes) {
+        List<ReleaseVote> votes) implements LockBookBuilder.With {
     /**
      * The most that the clock advances at once. Each deadline gets this much more, since the step
      * in progress began before it.
@@ -111,27 +113,19 @@ public record LockBook(
                         : SortedMaps.with(snapshots, volume, locks));
     }
 
-    public LockBook withSnapshots(SortedMap<VolumeId, SortedMap<Long, Deadline>> others) {
-        return new LockBook(clockMillis, settings, others, trash, pending, votes);
-    }
+    
 
     public LockBook withClock(long millis) {
-        return new LockBook(millis, settings, snapshots, trash, pending, votes);
+        return withClockMillis(millis);
     }
 
     public LockBook with(LockSettings others) {
-        return new LockBook(clockMillis, others, snapshots, trash, pending, votes);
+        return withSettings(others);
     }
 
-    public LockBook withTrash(SortedMap<VolumeId, Deadline> others) {
-        return new LockBook(clockMillis, settings, snapshots, others, pending, votes);
-    }
+    
 
-    public LockBook withPending(List<PendingChange> others) {
-        return new LockBook(clockMillis, settings, snapshots, trash, others, votes);
-    }
+    
 
-    public LockBook withVotes(List<ReleaseVote> others) {
-        return new LockBook(clockMillis, settings, snapshots, trash, pending, others);
-    }
+    
 }

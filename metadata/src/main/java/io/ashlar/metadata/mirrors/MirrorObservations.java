@@ -1,5 +1,6 @@
 package io.ashlar.metadata.mirrors;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.VolumeId;
 import java.util.Collections;
 import java.util.Set;
@@ -19,13 +20,14 @@ import java.util.TreeSet;
  * @param snapshotError why a user's snapshot was left out, as "problem; remedy"; may be empty
  * @param peerWarning what the peer reports of gaps in the protection; may be empty
  */
+@RecordBuilder
 public record MirrorObservations(
         long noPointSinceMillis,
         SortedSet<VolumeId> backedUpOnPeer,
         SortedSet<VolumeId> scheduledOnPeer,
         SortedMap<VolumeId, String> namesOnPeer,
         String snapshotError,
-        String peerWarning) {
+        String peerWarning) implements MirrorObservationsBuilder.With {
     public static final MirrorObservations NONE =
             new MirrorObservations(
                     0,
@@ -42,19 +44,10 @@ public record MirrorObservations(
     }
 
     public MirrorObservations withNoPointSince(long millis) {
-        return new MirrorObservations(
-                millis, backedUpOnPeer, scheduledOnPeer, namesOnPeer, snapshotError, peerWarning);
+        return withNoPointSinceMillis(millis);
     }
 
-    public MirrorObservations withNamesOnPeer(SortedMap<VolumeId, String> names) {
-        return new MirrorObservations(
-                noPointSinceMillis,
-                backedUpOnPeer,
-                scheduledOnPeer,
-                names,
-                snapshotError,
-                peerWarning);
-    }
+    
 
     MirrorObservations limitedTo(Set<VolumeId> volumes) {
         var backedUp = new TreeSet<>(backedUpOnPeer);
@@ -63,7 +56,6 @@ public record MirrorObservations(
         backedUp.retainAll(volumes);
         scheduled.retainAll(volumes);
         names.keySet().retainAll(volumes);
-        return new MirrorObservations(
-                noPointSinceMillis, backedUp, scheduled, names, snapshotError, peerWarning);
+        return with().backedUpOnPeer(backedUp).scheduledOnPeer(scheduled).namesOnPeer(names).build();
     }
 }

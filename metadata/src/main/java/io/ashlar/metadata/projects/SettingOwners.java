@@ -1,5 +1,6 @@
 package io.ashlar.metadata.projects;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.model.SortedMaps;
@@ -20,12 +21,13 @@ import org.jspecify.annotations.Nullable;
  * @param adminSchedules the projects' schedules that an administrator has set
  * @param adminJobs the open jobs that an administrator has started, paused or resumed
  */
+@RecordBuilder
 public record SettingOwners(
         SortedMap<VolumeId, QosLimits> qosCeilings,
         SortedMap<VolumeId, SortedSet<Long>> projectProtections,
         SortedSet<String> projectFences,
         SortedSet<String> adminSchedules,
-        SortedSet<Long> adminJobs) {
+        SortedSet<Long> adminJobs) implements SettingOwnersBuilder.With {
     public static final SettingOwners EMPTY =
             new SettingOwners(
                     Collections.emptySortedMap(),
@@ -36,14 +38,9 @@ public record SettingOwners(
 
     /** Null makes the volume's present limits the administrator's. */
     public SettingOwners withQosCeiling(VolumeId volume, @Nullable QosLimits ceiling) {
-        return new SettingOwners(
-                ceiling == null
+        return withQosCeilings(ceiling == null
                         ? SortedMaps.without(qosCeilings, volume)
-                        : SortedMaps.with(qosCeilings, volume, ceiling),
-                projectProtections,
-                projectFences,
-                adminSchedules,
-                adminJobs);
+                        : SortedMaps.with(qosCeilings, volume, ceiling));
     }
 
     public SortedSet<Long> projectProtectionsOf(VolumeId volume) {
@@ -53,40 +50,20 @@ public record SettingOwners(
     public SettingOwners withProjectProtection(VolumeId volume, long layer, boolean isProjects) {
         SortedSet<Long> layers =
                 SortedMaps.withMember(projectProtectionsOf(volume), layer, isProjects);
-        return new SettingOwners(
-                qosCeilings,
-                layers.isEmpty()
+        return withProjectProtections(layers.isEmpty()
                         ? SortedMaps.without(projectProtections, volume)
-                        : SortedMaps.with(projectProtections, volume, layers),
-                projectFences,
-                adminSchedules,
-                adminJobs);
+                        : SortedMaps.with(projectProtections, volume, layers));
     }
 
     public SettingOwners withProjectFence(String host, boolean isProjects) {
-        return new SettingOwners(
-                qosCeilings,
-                projectProtections,
-                SortedMaps.withMember(projectFences, host, isProjects),
-                adminSchedules,
-                adminJobs);
+        return withProjectFences(SortedMaps.withMember(projectFences, host, isProjects));
     }
 
     public SettingOwners withAdminSchedule(String name, boolean isAdmins) {
-        return new SettingOwners(
-                qosCeilings,
-                projectProtections,
-                projectFences,
-                SortedMaps.withMember(adminSchedules, name, isAdmins),
-                adminJobs);
+        return withAdminSchedules(SortedMaps.withMember(adminSchedules, name, isAdmins));
     }
 
     public SettingOwners withAdminJob(long job, boolean isAdmins) {
-        return new SettingOwners(
-                qosCeilings,
-                projectProtections,
-                projectFences,
-                adminSchedules,
-                SortedMaps.withMember(adminJobs, job, isAdmins));
+        return withAdminJobs(SortedMaps.withMember(adminJobs, job, isAdmins));
     }
 }

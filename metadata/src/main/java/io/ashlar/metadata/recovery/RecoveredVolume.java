@@ -121,8 +121,7 @@ record RecoveredVolume(VolumeRecord volume, Set<Hold> holds) {
     }
 
     private static VolumeLayers at(VolumeLayers layers, long newest) {
-        return new VolumeLayers(
-                newest, layers.since(), layers.below(), layers.snapshots(), layers.copyPoints());
+        return layers.withNewest(newest);
     }
 
     /** A volume of which only chunks exist; empty if they are in no pool that the state knows. */

@@ -48,17 +48,7 @@ public final class StoredSplits {
         for (PgConfig parent : state.groupsOf(pool.id())) {
             for (PgId child : parent.id().children(pool.pgCount(), count)) {
                 children.add(
-                        new PgConfig(
-                                child,
-                                parent.epoch(),
-                                parent.primaryEpoch(),
-                                parent.primary(),
-                                parent.members(),
-                                parent.preferred(),
-                                parent.targets(),
-                                parent.targetsIndex(),
-                                parent.index(),
-                                parent.restarts()));
+                        parent.withId(child));
             }
         }
         int version = Math.max(state.versions().active(), FORMAT_VERSION);

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.snapshots;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.Check;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.ProcessId;
@@ -133,7 +134,8 @@ public sealed interface SnapshotCommand extends Command {
      * @param lun for every host, or -1
      * @param isForEveryHost whether to map it to every host under the lowest free LUN
      */
-    record CreateClone(
+    @RecordBuilder
+record CreateClone(
             String name,
             VolumeId source,
             long layer,
@@ -144,7 +146,7 @@ public sealed interface SnapshotCommand extends Command {
             int lun,
             boolean isForEveryHost,
             SortedMap<String, String> labels)
-            implements SnapshotCommand, Version2 {}
+            implements SnapshotCommand, Version2, SnapshotCommandCreateCloneBuilder.With {}
 
     /** Sets labels of a snapshot, and removes others. */
     record LabelSnapshot(

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.snapshots;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param lockSeconds how long each of its snapshots is locked; anything but 0 needs format version
  *     3
  */
+@RecordBuilder
 public record SnapshotSchedule(
         String name,
         SortedSet<VolumeId> volumes,
@@ -36,7 +38,7 @@ public record SnapshotSchedule(
         long atSeconds,
         int keep,
         long doneMillis,
-        long lockSeconds) {
+        long lockSeconds) implements SnapshotScheduleBuilder.With {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("-yyyyMMdd-HHmm", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Pattern TIME_PATTERN = Pattern.compile("-\\d{8}-\\d{4}");
@@ -55,8 +57,7 @@ public record SnapshotSchedule(
     }
 
     public SnapshotSchedule locking(long seconds) {
-        return new SnapshotSchedule(
-                name, volumes, everySeconds, atSeconds, keep, doneMillis, seconds);
+        return withLockSeconds(seconds);
     }
 
     /** The latest scheduled time up to now, in milliseconds since 1970. */
@@ -129,24 +130,15 @@ public record SnapshotSchedule(
     public SnapshotSchedule without(VolumeId volume) {
         TreeSet<VolumeId> left = new TreeSet<>(volumes);
         left.remove(volume);
-        return new SnapshotSchedule(
-                name,
-                Collections.unmodifiableSortedSet(left),
-                everySeconds,
-                atSeconds,
-                keep,
-                doneMillis,
-                lockSeconds);
+        return withVolumes(Collections.unmodifiableSortedSet(left));
     }
 
     public SnapshotSchedule named(String other) {
-        return new SnapshotSchedule(
-                other, volumes, everySeconds, atSeconds, keep, doneMillis, lockSeconds);
+        return withName(other);
     }
 
     /** A copy with another last handled time, which may be earlier if a clock was ahead. */
     public SnapshotSchedule done(long millis) {
-        return new SnapshotSchedule(
-                name, volumes, everySeconds, atSeconds, keep, millis, lockSeconds);
+        return withDoneMillis(millis);
     }
 }

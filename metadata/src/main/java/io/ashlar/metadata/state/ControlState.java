@@ -1,5 +1,6 @@
 package io.ashlar.metadata.state;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -81,6 +82,7 @@ import java.util.stream.Collectors;
  * @param sites the preferred site, and those of hosts
  * @param history identifies the commands that led to this state
  */
+@RecordBuilder
 public record ControlState(
         long index,
         UUID clusterId,
@@ -110,7 +112,7 @@ public record ControlState(
         SiteBook sites,
         LockBook locks,
         History history)
-        implements VolumeLookup {
+        implements VolumeLookup, ControlStateBuilder.With {
     private static final UUID NO_CLUSTER = new UUID(0, 0);
     private static final ControlState INITIAL =
             new ControlState(
@@ -283,21 +285,11 @@ public record ControlState(
         if (newIndex == index) {
             return this;
         }
-        Draft next = new Draft(this);
-        next.index = newIndex;
-        return next.done();
-    }
-
-    public ControlState withClusterId(UUID id) {
-        Draft next = new Draft(this);
-        next.clusterId = id;
-        return next.done();
+        return withIndex(newIndex);
     }
 
     public ControlState withNode(NodeRecord node) {
-        Draft next = new Draft(this);
-        next.nodes = SortedMaps.with(nodes, node.id(), node);
-        return next.done();
+        return withNodes(SortedMaps.with(nodes, node.id(), node));
     }
 
     /**
@@ -318,12 +310,7 @@ public record ControlState(
     public ControlState withoutNode(NodeId node) {
         TreeMap<NodeId, NodeRecord> left = new TreeMap<>(nodes);
         left.remove(node);
-        Draft next = new Draft(this);
-        next.nodes = Collections.unmodifiableSortedMap(left);
-        next.access = access.withoutNode(node);
-        next.versions = versions.withoutNode(node);
-        next.history = history.withDiverged(node, false);
-        return next.done();
+        return with().nodes(Collections.unmodifiableSortedMap(left)).access(access.withoutNode(node)).versions(versions.withoutNode(node)).history(history.withDiverged(node, false)).build();
     }
 
     /** A pool's groups, in the order of their indexes. */
@@ -334,11 +321,7 @@ public record ControlState(
     public ControlState withPool(Pool pool, Collection<PgConfig> groups) {
         TreeMap<PgId, PgConfig> all = new TreeMap<>(placementGroups);
         groups.forEach(group -> all.put(group.id(), group));
-        Draft next = new Draft(this);
-        next.nextPoolId = Math.max(nextPoolId, pool.id() + 1);
-        next.pools = SortedMaps.with(pools, pool.id(), pool);
-        next.placementGroups = Collections.unmodifiableSortedMap(all);
-        return next.done();
+        return with().nextPoolId(Math.max(nextPoolId, pool.id() + 1)).pools(SortedMaps.with(pools, pool.id(), pool)).placementGroups(Collections.unmodifiableSortedMap(all)).build();
     }
 
     public ControlState withoutPool(int pool) {
@@ -346,35 +329,21 @@ public record ControlState(
         left.remove(pool);
         TreeMap<PgId, PgConfig> groups = new TreeMap<>(placementGroups);
         groups.keySet().removeIf(group -> group.pool() == pool);
-        Draft next = new Draft(this);
-        next.pools = Collections.unmodifiableSortedMap(left);
-        next.placementGroups = Collections.unmodifiableSortedMap(groups);
-        next.qos = qos.withPool(pool, QosLimits.NONE).withLatencyTarget(pool, 0);
-        return next.done();
+        return with().pools(Collections.unmodifiableSortedMap(left)).placementGroups(Collections.unmodifiableSortedMap(groups)).qos(qos.withPool(pool, QosLimits.NONE).withLatencyTarget(pool, 0)).build();
     }
 
     public ControlState withGroup(PgConfig group) {
-        Draft next = new Draft(this);
-        next.placementGroups = SortedMaps.with(placementGroups, group.id(), group);
-        return next.done();
+        return withPlacementGroups(SortedMaps.with(placementGroups, group.id(), group));
     }
 
     public ControlState withGroups(Collection<PgConfig> changed) {
         TreeMap<PgId, PgConfig> all = new TreeMap<>(placementGroups);
         changed.forEach(group -> all.put(group.id(), group));
-        Draft next = new Draft(this);
-        next.placementGroups = Collections.unmodifiableSortedMap(all);
-        return next.done();
+        return withPlacementGroups(Collections.unmodifiableSortedMap(all));
     }
 
     public Timeline timeline() {
         return new Timeline(history.segments(), index);
-    }
-
-    public ControlState withHistory(History other) {
-        Draft next = new Draft(this);
-        next.history = other;
-        return next.done();
     }
 
     /**
@@ -389,10 +358,7 @@ public record ControlState(
     }
 
     public ControlState withVolume(VolumeRecord volume) {
-        Draft next = new Draft(this);
-        next.nextVolumeId = Math.max(nextVolumeId, volume.id().value() + 1);
-        next.volumes = volumeTable().with(volume.id(), volume);
-        return next.done();
+        return with().nextVolumeId(Math.max(nextVolumeId, volume.id().value() + 1)).volumes(volumeTable().with(volume.id(), volume)).build();
     }
 
     /** Replaces the records of existing volumes. */
@@ -403,9 +369,7 @@ public record ControlState(
                 all = all.with(volume.id(), volume);
             }
         }
-        Draft next = new Draft(this);
-        next.volumes = all;
-        return next.done();
+        return withVolumes(all);
     }
 
     public ControlState withoutVolume(VolumeId volume) {
@@ -413,21 +377,14 @@ public record ControlState(
         for (VolumeRecord each : left.dependentsOf(volume)) {
             left = left.with(each.id(), each.with(each.layers().afterLossOf(volume)));
         }
-        Draft next = new Draft(this);
-        next.volumes = left;
-        next.imports = imports.without(volume);
-        return next.done().withoutSettingsOf(volume);
+        return with().volumes(left).imports(imports.without(volume)).build().withoutSettingsOf(volume);
     }
 
     /**
      * A copy in which the volume has no QoS limits and no base, and is in no schedule or policy.
      */
     public ControlState withoutSettingsOf(VolumeId volume) {
-        Draft next = new Draft(this);
-        next.qos = qos.with(volume, QosLimits.NONE).with(volume, VolumePriority.DEFAULT);
-        next.schedules = schedulesWithout(volume);
-        next.backups = backups.without(volume);
-        return next.done();
+        return with().qos(qos.with(volume, QosLimits.NONE).with(volume, VolumePriority.DEFAULT)).schedules(schedulesWithout(volume)).backups(backups.without(volume)).build();
     }
 
     private SortedMap<String, SnapshotSchedule> schedulesWithout(VolumeId volume) {
@@ -452,10 +409,9 @@ public record ControlState(
                 .withSites(sites.withHost(host, ""));
     }
 
-    public ControlState withNqns(SortedMap<String, String> others) {
-        Draft next = new Draft(this);
-        next.nqns = Collections.unmodifiableSortedMap(others);
-        return next.done();
+    @Override
+public ControlState withNqns(SortedMap<String, String> others) {
+        return with().nqns(Collections.unmodifiableSortedMap(others)).build();
     }
 
     /** Resolves an NQN to its host's name; any other name is returned unchanged. */
@@ -466,12 +422,6 @@ public record ControlState(
     /** A host's mappings; see {@link #knownName}. */
     public SortedMap<Integer, Mapping> mappingsOf(String host) {
         return mappings.getOrDefault(knownName(host), Collections.emptySortedMap());
-    }
-
-    private ControlState withHosts(SortedMap<String, HostRecord> newHosts) {
-        Draft next = new Draft(this);
-        next.hosts = newHosts;
-        return next.done();
     }
 
     /** An empty {@code ofHost} takes the host out of the map, so that equal states stay equal. */
@@ -498,108 +448,12 @@ public record ControlState(
         for (String name : SortedMaps.changedKeys(hostGroups, groups)) {
             allGroups = allGroups.with(name, groups.get(name));
         }
-        Draft next = new Draft(this);
-        next.mappings = all;
-        next.hostGroups = allGroups;
-        return next.done();
-    }
-
-    public ControlState withQos(QosSettings others) {
-        Draft next = new Draft(this);
-        next.qos = others;
-        return next.done();
-    }
-
-    public ControlState withSchedules(SortedMap<String, SnapshotSchedule> others) {
-        Draft next = new Draft(this);
-        next.schedules = others;
-        return next.done();
-    }
-
-    public ControlState withSettings(ClusterSettings others) {
-        Draft next = new Draft(this);
-        next.settings = others;
-        return next.done();
-    }
-
-    public ControlState withJobs(JobBoard others) {
-        Draft next = new Draft(this);
-        next.jobs = others;
-        return next.done();
-    }
-
-    public ControlState withAdministration(Administration other) {
-        Draft next = new Draft(this);
-        next.administration = other;
-        return next.done();
-    }
-
-    public ControlState withVersions(Versions others) {
-        Draft next = new Draft(this);
-        next.versions = others;
-        return next.done();
-    }
-
-    public ControlState withRecovery(Recovery other) {
-        Draft next = new Draft(this);
-        next.recovery = other;
-        return next.done();
+        return with().mappings(all).hostGroups(allGroups).build();
     }
 
     /** A copy that never assigns ids below these. */
     public ControlState withNextIds(long volume, int pool) {
-        Draft next = new Draft(this);
-        next.nextVolumeId = Math.max(nextVolumeId, volume);
-        next.nextPoolId = Math.max(nextPoolId, pool);
-        return next.done();
-    }
-
-    public ControlState withImports(ImportBook others) {
-        Draft next = new Draft(this);
-        next.imports = others;
-        return next.done();
-    }
-
-    public ControlState withAccess(Access other) {
-        Draft next = new Draft(this);
-        next.access = other;
-        return next.done();
-    }
-
-    public ControlState withMappingBook(MappingBook other) {
-        Draft next = new Draft(this);
-        next.mappingBook = other;
-        return next.done();
-    }
-
-    public ControlState withProjects(Projects others) {
-        Draft next = new Draft(this);
-        next.projects = others;
-        return next.done();
-    }
-
-    public ControlState withBackups(BackupBook others) {
-        Draft next = new Draft(this);
-        next.backups = others;
-        return next.done();
-    }
-
-    public ControlState withMirrors(MirrorBook others) {
-        Draft next = new Draft(this);
-        next.mirrors = others;
-        return next.done();
-    }
-
-    public ControlState withLocks(LockBook others) {
-        Draft next = new Draft(this);
-        next.locks = others;
-        return next.done();
-    }
-
-    public ControlState withSites(SiteBook others) {
-        Draft next = new Draft(this);
-        next.sites = others;
-        return next.done();
+        return with().nextVolumeId(Math.max(nextVolumeId, volume)).nextPoolId(Math.max(nextPoolId, pool)).build();
     }
 
     /** All nodes but the witnesses, by id. */
@@ -630,100 +484,6 @@ public record ControlState(
         return volume == null ? "" : volume.project();
     }
 
-    /** A mutable copy. */
-    private static final class Draft {
-        long index;
-        UUID clusterId;
-        long nextVolumeId;
-        int nextPoolId;
-        SortedMap<NodeId, NodeRecord> nodes;
-        SortedMap<Integer, Pool> pools;
-        SortedMap<PgId, PgConfig> placementGroups;
-        SortedMap<VolumeId, VolumeRecord> volumes;
-        SortedMap<String, HostRecord> hosts;
-        SortedMap<String, String> nqns;
-        SortedMap<String, SortedMap<Integer, Mapping>> mappings;
-        SortedMap<String, HostGroup> hostGroups;
-        QosSettings qos;
-        SortedMap<String, SnapshotSchedule> schedules;
-        ClusterSettings settings;
-        JobBoard jobs;
-        Administration administration;
-        Versions versions;
-        Recovery recovery;
-        ImportBook imports;
-        Access access;
-        MappingBook mappingBook;
-        Projects projects;
-        BackupBook backups;
-        MirrorBook mirrors;
-        SiteBook sites;
-        LockBook locks;
-        History history;
-
-        Draft(ControlState from) {
-            index = from.index;
-            clusterId = from.clusterId;
-            nextVolumeId = from.nextVolumeId;
-            nextPoolId = from.nextPoolId;
-            nodes = from.nodes;
-            pools = from.pools;
-            placementGroups = from.placementGroups;
-            volumes = from.volumes;
-            hosts = from.hosts;
-            nqns = from.nqns;
-            mappings = from.mappings;
-            hostGroups = from.hostGroups;
-            qos = from.qos;
-            schedules = from.schedules;
-            settings = from.settings;
-            jobs = from.jobs;
-            administration = from.administration;
-            versions = from.versions;
-            recovery = from.recovery;
-            imports = from.imports;
-            access = from.access;
-            mappingBook = from.mappingBook;
-            projects = from.projects;
-            backups = from.backups;
-            mirrors = from.mirrors;
-            sites = from.sites;
-            locks = from.locks;
-            history = from.history;
-        }
-
-        ControlState done() {
-            return new ControlState(
-                    index,
-                    clusterId,
-                    nextVolumeId,
-                    nextPoolId,
-                    nodes,
-                    pools,
-                    placementGroups,
-                    volumes,
-                    hosts,
-                    nqns,
-                    mappings,
-                    hostGroups,
-                    qos,
-                    schedules,
-                    settings,
-                    jobs,
-                    administration,
-                    versions,
-                    recovery,
-                    imports,
-                    access,
-                    mappingBook,
-                    projects,
-                    backups,
-                    mirrors,
-                    sites,
-                    locks,
-                    history);
-        }
-    }
 
     /** A volume that is known to exist. */
     public VolumeRecord volume(VolumeId id) {

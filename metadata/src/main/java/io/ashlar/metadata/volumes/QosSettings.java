@@ -1,5 +1,6 @@
 package io.ashlar.metadata.volumes;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.model.SortedMaps;
@@ -15,11 +16,12 @@ import java.util.SortedMap;
  * @param latencyTargets of pools, in microseconds
  * @param priorities those that are not the default
  */
+@RecordBuilder
 public record QosSettings(
         SortedMap<Integer, QosLimits> pools,
         SortedMap<VolumeId, QosLimits> volumes,
         SortedMap<Integer, Long> latencyTargets,
-        SortedMap<VolumeId, VolumePriority> priorities) {
+        SortedMap<VolumeId, VolumePriority> priorities) implements QosSettingsBuilder.With {
     /** Nothing is limited. */
     public static final QosSettings EMPTY =
             new QosSettings(Collections.emptySortedMap(), Collections.emptySortedMap());
@@ -48,26 +50,19 @@ public record QosSettings(
     }
 
     public QosSettings withPool(int pool, QosLimits limits) {
-        return new QosSettings(
-                with(pools, pool, limits, limits.isNone()), volumes, latencyTargets, priorities);
+        return withPools(with(pools, pool, limits, limits.isNone()));
     }
 
     public QosSettings with(VolumeId volume, QosLimits limits) {
-        return new QosSettings(
-                pools, with(volumes, volume, limits, limits.isNone()), latencyTargets, priorities);
+        return withVolumes(with(volumes, volume, limits, limits.isNone()));
     }
 
     public QosSettings withLatencyTarget(int pool, long micros) {
-        return new QosSettings(
-                pools, volumes, with(latencyTargets, pool, micros, micros == 0), priorities);
+        return withLatencyTargets(with(latencyTargets, pool, micros, micros == 0));
     }
 
     public QosSettings with(VolumeId volume, VolumePriority priority) {
-        return new QosSettings(
-                pools,
-                volumes,
-                latencyTargets,
-                with(priorities, volume, priority, priority.equals(VolumePriority.DEFAULT)));
+        return withPriorities(with(priorities, volume, priority, priority.equals(VolumePriority.DEFAULT)));
     }
 
     private static <K, V> SortedMap<K, V> with(

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.volumes;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
@@ -31,12 +32,13 @@ import org.jspecify.annotations.Nullable;
  * @param snapshots by layer
  * @param copyPoints snapshots behind ROD tokens, by layer
  */
+@RecordBuilder
 public record VolumeLayers(
         long newest,
         long since,
         List<LayerSpan> below,
         SortedMap<Long, SnapshotRecord> snapshots,
-        SortedMap<Long, CopyPointRecord> copyPoints) {
+        SortedMap<Long, CopyPointRecord> copyPoints) implements VolumeLayersBuilder.With {
     /** The layers of a new volume. */
     public static final VolumeLayers FIRST =
             new VolumeLayers(
@@ -169,12 +171,12 @@ public record VolumeLayers(
     public VolumeLayers frozen(String name, long bytes, long millis) {
         SnapshotRecord snapshot =
                 new SnapshotRecord(name, newest, since, below, bytes, millis, false);
-        return new VolumeLayers(newest + 1, since, below, with(snapshot), copyPoints);
+        return with().newest(newest + 1).snapshots(with(snapshot)).build();
     }
 
     /** Opens a new layer without taking a snapshot. */
     public VolumeLayers opened() {
-        return new VolumeLayers(newest + 1, since, below, snapshots, copyPoints);
+        return withNewest(newest + 1);
     }
 
     /** Rolls back to a snapshot; the newest layer must still be empty. */
@@ -184,12 +186,12 @@ public record VolumeLayers(
 
     /** Puts the newest layer, which must still be empty, on top of these spans. */
     public VolumeLayers onTopOf(List<LayerSpan> others) {
-        return new VolumeLayers(newest, newest, others, snapshots, copyPoints);
+        return with().since(newest).below(others).build();
     }
 
     /** Drops the spans below, after a flatten has copied their blocks. */
     public VolumeLayers flattened() {
-        return new VolumeLayers(newest, since, List.of(), snapshots, copyPoints);
+        return withBelow(List.of());
     }
 
     /**
@@ -219,12 +221,11 @@ public record VolumeLayers(
 
     /** Adds or updates a snapshot. */
     public VolumeLayers changed(SnapshotRecord snapshot) {
-        return new VolumeLayers(newest, since, below, with(snapshot), copyPoints);
+        return withSnapshots(with(snapshot));
     }
 
     public VolumeLayers without(SnapshotRecord snapshot) {
-        return new VolumeLayers(
-                newest, since, below, SortedMaps.without(snapshots, snapshot.layer()), copyPoints);
+        return withSnapshots(SortedMaps.without(snapshots, snapshot.layer()));
     }
 
     /** Freezes the newest layer as a copy point, and opens the next. */
@@ -232,8 +233,7 @@ public record VolumeLayers(
         SnapshotRecord contents = new SnapshotRecord("", newest, since, below, bytes, 0, false);
         TreeMap<Long, CopyPointRecord> all = new TreeMap<>(copyPoints);
         all.put(newest, new CopyPointRecord(contents, key, false));
-        return new VolumeLayers(
-                newest + 1, since, below, snapshots, Collections.unmodifiableSortedMap(all));
+        return with().newest(newest + 1).copyPoints(Collections.unmodifiableSortedMap(all)).build();
     }
 
     /** Expires a copy point, or removes it if it had already expired. */
@@ -257,8 +257,7 @@ public record VolumeLayers(
     }
 
     public VolumeLayers with(SortedMap<Long, CopyPointRecord> others) {
-        return new VolumeLayers(
-                newest, since, below, snapshots, Collections.unmodifiableSortedMap(others));
+        return withCopyPoints(Collections.unmodifiableSortedMap(others));
     }
 
     private SortedMap<Long, SnapshotRecord> with(SnapshotRecord snapshot) {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.volumes;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.PgId;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *     does not depend on @param key the encryption key of its data and its clones' data; empty if
  *     unencrypted
  */
+@RecordBuilder
 public record VolumeRecord(
         VolumeId id,
         String name,
@@ -57,7 +59,7 @@ public record VolumeRecord(
         int anyHostLun,
         ReservationTable reservations,
         VolumeTraits traits,
-        Optional<Sealed> key) {
+        Optional<Sealed> key) implements VolumeRecordBuilder.With {
 
     /** The placement group of a chunk: consecutive chunks fall on consecutive groups. */
     public PgId placementGroup(long chunk, Pool pool) {
@@ -88,13 +90,7 @@ public record VolumeRecord(
 
     /** The same volume with another owner, at the next access epoch. */
     public VolumeRecord ownedBy(ProcessId newOwner, boolean handedOver, long index) {
-        Draft next = new Draft(this);
-        next.owner = newOwner;
-        next.accessEpoch = accessEpoch + 1;
-        next.ownerIndex = index;
-        next.former = owner;
-        next.isHandedOver = handedOver;
-        return next.done();
+        return with().owner(newOwner).accessEpoch(accessEpoch + 1).ownerIndex(index).former(owner).isHandedOver(handedOver).build();
     }
 
     /**
@@ -104,25 +100,12 @@ public record VolumeRecord(
      * @param first the oldest of its layers there
      */
     public VolumeRecord movedTo(int newPool, int newBase, long first, long index) {
-        Draft next = new Draft(ownedBy(owner, false, index));
-        next.pool = newPool;
-        next.base = newBase;
-        next.layers = layers.moved(first);
-        return next.done();
+        return ownedBy(owner, false, index).with().pool(newPool).base(newBase).layers(layers.moved(first)).build();
     }
 
     /** The same volume after a recovery: its owner is gone, and has handed nothing over. */
     public VolumeRecord atAccessEpoch(long epoch, long index) {
-        Draft next = new Draft(ownedBy(owner, false, index));
-        next.accessEpoch = epoch;
-        return next.done();
-    }
-
-    /** The same volume with another size. */
-    public VolumeRecord withBytes(long newBytes) {
-        Draft next = new Draft(this);
-        next.bytes = newBytes;
-        return next.done();
+        return ownedBy(owner, false, index).withAccessEpoch(epoch);
     }
 
     /** The spans, truncated at the end of the volume. */
@@ -133,9 +116,7 @@ public record VolumeRecord(
 
     /** The same volume with other reservations. */
     public VolumeRecord with(ReservationTable newReservations) {
-        Draft next = new Draft(this);
-        next.reservations = newReservations;
-        return next.done();
+        return withReservations(newReservations);
     }
 
     /** Whether it is hidden from hosts and lists: in the trash, or deleted. */
@@ -165,103 +146,24 @@ public record VolumeRecord(
 
     /** The same volume with other traits. */
     public VolumeRecord with(VolumeTraits newTraits) {
-        Draft next = new Draft(this);
-        next.traits = newTraits;
-        return next.done();
+        return withTraits(newTraits);
     }
 
     /** The same volume with its key resealed. */
     public VolumeRecord with(Sealed sealed) {
-        Draft next = new Draft(this);
-        next.key = Optional.of(sealed);
-        return next.done();
+        return withKey(Optional.of(sealed));
     }
 
     /** The same volume with another name. */
     public VolumeRecord named(String newName) {
-        Draft next = new Draft(this);
-        next.name = newName;
-        return next.done();
-    }
-
-    /** The same volume under another LUN for every host, or -1. */
-    public VolumeRecord withAnyHostLun(int lun) {
-        Draft next = new Draft(this);
-        next.anyHostLun = lun;
-        return next.done();
+        return withName(newName);
     }
 
     /** The same volume with other layers or snapshots. */
     public VolumeRecord with(VolumeLayers newLayers) {
-        Draft next = new Draft(this);
-        next.layers = newLayers;
-        return next.done();
+        return withLayers(newLayers);
     }
 
-    /** A mutable copy. */
-    private static final class Draft {
-        VolumeId id;
-        String name;
-        int pool;
-        long bytes;
-        int chunkBytes;
-        int logicalBlockBytes;
-        int base;
-        VolumeLayers layers;
-        UUID identity;
-        ProcessId owner;
-        long accessEpoch;
-        long ownerIndex;
-        @Nullable ProcessId former;
-        boolean isHandedOver;
-        int anyHostLun;
-        ReservationTable reservations;
-        VolumeTraits traits;
-        Optional<Sealed> key;
-
-        Draft(VolumeRecord from) {
-            id = from.id;
-            name = from.name;
-            pool = from.pool;
-            bytes = from.bytes;
-            chunkBytes = from.chunkBytes;
-            logicalBlockBytes = from.logicalBlockBytes;
-            base = from.base;
-            layers = from.layers;
-            identity = from.identity;
-            owner = from.owner;
-            accessEpoch = from.accessEpoch;
-            ownerIndex = from.ownerIndex;
-            former = from.former;
-            isHandedOver = from.isHandedOver;
-            anyHostLun = from.anyHostLun;
-            reservations = from.reservations;
-            traits = from.traits;
-            key = from.key;
-        }
-
-        VolumeRecord done() {
-            return new VolumeRecord(
-                    id,
-                    name,
-                    pool,
-                    bytes,
-                    chunkBytes,
-                    logicalBlockBytes,
-                    base,
-                    layers,
-                    identity,
-                    owner,
-                    accessEpoch,
-                    ownerIndex,
-                    former,
-                    isHandedOver,
-                    anyHostLun,
-                    reservations,
-                    traits,
-                    key);
-        }
-    }
 
     /** A volume as its project sees it. */
     public VolumeRecord withLocalNames() {

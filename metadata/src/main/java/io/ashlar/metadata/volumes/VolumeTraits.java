@@ -1,5 +1,6 @@
 package io.ashlar.metadata.volumes;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -15,12 +16,13 @@ import java.util.UUID;
  * @param origin the id of the snapshot, or the identity of the volume, that it was cloned from
  * @param isDeleted whether its deletion is deferred; {@code trashed} is present then
  */
+@RecordBuilder
 public record VolumeTraits(
         SortedMap<String, String> labels,
         Optional<Trashed> trashed,
         Durability durability,
         Optional<UUID> origin,
-        boolean isDeleted) {
+        boolean isDeleted) implements VolumeTraitsBuilder.With {
     public static final VolumeTraits NONE =
             new VolumeTraits(Collections.emptySortedMap(), Optional.empty(), Durability.SYNC);
 
@@ -69,23 +71,19 @@ public record VolumeTraits(
         this(labels, trashed, durability, Optional.empty(), false);
     }
 
-    public VolumeTraits withLabels(SortedMap<String, String> newLabels) {
-        return new VolumeTraits(newLabels, trashed, durability, origin, isDeleted);
-    }
+    
 
     public VolumeTraits with(Optional<Trashed> now) {
-        return new VolumeTraits(labels, now, durability, origin, isDeleted);
+        return withTrashed(now);
     }
 
     public VolumeTraits with(Durability promised) {
-        return new VolumeTraits(labels, trashed, promised, origin, isDeleted);
+        return withDurability(promised);
     }
 
-    public VolumeTraits withOrigin(Optional<UUID> source) {
-        return new VolumeTraits(labels, trashed, durability, source, isDeleted);
-    }
+    
 
     public VolumeTraits deleted() {
-        return new VolumeTraits(labels, trashed, durability, origin, true);
+        return withIsDeleted(true);
     }
 }

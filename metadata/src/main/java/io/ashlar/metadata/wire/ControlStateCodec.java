@@ -252,38 +252,12 @@ public final class ControlStateCodec {
         if (version >= VERSION_WITH_MUTES) {
             administration = administration.withMutes(HealthMuteCodec.readAll(in));
         }
-        return new ControlState(
-                index,
-                clusterId,
-                nextVolumeId,
-                nextPoolId,
-                Collections.unmodifiableSortedMap(nodes),
-                Collections.unmodifiableSortedMap(pools),
-                Collections.unmodifiableSortedMap(groups),
-                Collections.unmodifiableSortedMap(volumes),
-                Collections.unmodifiableSortedMap(hosts),
-                nqns,
-                Collections.unmodifiableSortedMap(mappings),
-                hostGroups,
-                qos,
-                schedules,
-                settings,
-                jobs,
-                administration,
-                version >= VERSION_WITH_BUILDS ? VersionsCodec.read(in) : Versions.INITIAL,
-                version >= VERSION_WITH_RECOVERY ? RecoveryCodec.read(in) : Recovery.NONE,
-                imports,
-                version >= VERSION_WITH_ACCESS ? AccessCodec.read(in) : Access.EMPTY,
-                MappingBook.EMPTY,
-                Projects.EMPTY,
-                BackupBook.EMPTY,
-                MirrorBook.EMPTY,
-                SiteBook.EMPTY,
-                LockBook.EMPTY,
-                History.NONE);
-    }
+        return ControlState.initial().with().index(index).clusterId(clusterId).nextVolumeId(nextVolumeId).nextPoolId(nextPoolId)
+.nodes(Collections.unmodifiableSortedMap(nodes)).pools(Collections.unmodifiableSortedMap(pools)).placementGroups(Collections.unmodifiableSortedMap(groups)).volumes(Collections.unmodifiableSortedMap(volumes)).hosts(Collections.unmodifiableSortedMap(hosts)).nqns(nqns).mappings(Collections.unmodifiableSortedMap(mappings)).hostGroups(hostGroups).qos(qos).schedules(schedules).settings(settings).jobs(jobs).administration(administration)
+.versions(version >= VERSION_WITH_BUILDS ? VersionsCodec.read(in) : Versions.INITIAL).recovery(version >= VERSION_WITH_RECOVERY ? RecoveryCodec.read(in) : Recovery.NONE).imports(imports).access(version >= VERSION_WITH_ACCESS ? AccessCodec.read(in) : Access.EMPTY).build();
+}
 
-    private static void readReservations(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
+private static void readReservations(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
         for (int i = Fields.readStateCount(in, RESERVATIONS_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);
             VolumeRecord volume = volumes.get(id);

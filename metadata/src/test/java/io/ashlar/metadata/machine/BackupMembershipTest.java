@@ -8,6 +8,7 @@ import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.backups.BackupSelection;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupStatusBuilder;
 import io.ashlar.metadata.backups.ExternalBase;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
@@ -156,12 +157,12 @@ class BackupMembershipTest {
         var names =
                 runs.stream().map(String::valueOf).collect(Collectors.toCollection(TreeSet::new));
         String text = "x".repeat(Limits.BACKUP_ADDRESS_MAX + 1);
-        List<Consumer<BackupStatus.Draft>> changes =
+        List<Consumer<BackupStatusBuilder>> changes =
                 List.of(
-                        next -> next.damagedRuns = runs,
-                        next -> next.ledger = next.ledger.withRuns(runs, false),
-                        next -> next.ledger = next.ledger.withLost(names),
-                        next -> next.verification = new BackupStatus.Verification(true, text, 0));
+                        next -> next.damagedRuns(runs),
+                        next -> next.ledger(next.ledger().withRuns(runs, false)),
+                        next -> next.ledger(next.ledger().withLost(names)),
+                        next -> next.verification(new BackupStatus.Verification(true, text, 0)));
         for (var change : changes) {
             cluster.rejected(
                     Outcome.Reason.INVALID,

@@ -104,7 +104,7 @@ public final class BackupSamples {
                 new BackupCommand.SetBackupPolicy(
                         "gold", policy.volumes(), policy.settings().with(selection), SERIES, 1000),
                 new BackupCommand.SetBackupStatus(
-                        "gold", index, status(index).status().with(next -> next.ledger = ledger)),
+                        "gold", index, status(index).status().with(next -> next.ledger(ledger))),
                 new BackupCommand.SetBackupRepository(repository, Optional.empty()));
     }
 }

@@ -277,9 +277,8 @@ class ProtoCodecTest {
                             1,
                             BackupStatus.begin(BackupSamples.SERIES, 2)
                                     .with(next ->
-                                            next.ledger =
-                                                    next.ledger.withExtra(
-                                                            new TreeSet<>(List.of(3L))))),
+                                            next.ledger(next.ledger().withExtra(
+                                                            new TreeSet<>(List.of(3L)))))),
                     new ClusterCommand.ReportDivergence(new NodeId(2)),
                     new ClusterCommand.SetFailover(FailoverMode.FAST),
                     new ClusterCommand.DemotePrimary(

@@ -375,12 +375,7 @@ public enum ControlFlaw {
                 if (before != null && after != null) {
                     VolumeLayers layers = after.layers();
                     VolumeLayers whole =
-                            new VolumeLayers(
-                                    layers.newest(),
-                                    layers.since(),
-                                    before.layers().layers(before.id()),
-                                    layers.snapshots(),
-                                    layers.copyPoints());
+                            layers.withBelow(before.layers().layers(before.id()));
                     return new Result(
                             result.state().withVolume(after.with(whole)), result.outcome());
                 }
@@ -418,11 +413,7 @@ public enum ControlFlaw {
                     changed =
                             with(
                                     changed,
-                                    new Member(
-                                            member.node(),
-                                            member.incarnation(),
-                                            record.bootId(),
-                                            member.device()));
+                                    member.withBootId(record.bootId()));
                 }
             }
             premises = state.withGroup(changed);
@@ -435,7 +426,7 @@ public enum ControlFlaw {
     }
 
     private static Member member(Member former, DeviceId device) {
-        return new Member(former.node(), former.incarnation(), former.bootId(), device);
+        return former.withDevice(device);
     }
 
     private static PgConfig with(PgConfig group, Member member) {

@@ -18,32 +18,12 @@ final class JobFlaws {
     static ControlState running(ControlState state, JobRecord job) {
         return with(
                 state,
-                new JobRecord(
-                        job.id(),
-                        job.kind(),
-                        JobRecord.State.RUNNING,
-                        job.note(),
-                        job.done(),
-                        job.total(),
-                        job.left(),
-                        job.started(),
-                        null,
-                        job.index()));
+                job.with().state(JobRecord.State.RUNNING).ended(null).build());
     }
 
     /** Counts one more group as done, without removing one from the remaining set. */
     static JobRecord oneMoreDone(JobRecord job) {
-        return new JobRecord(
-                job.id(),
-                job.kind(),
-                job.state(),
-                job.note(),
-                job.done() + 1,
-                job.total(),
-                job.left(),
-                job.started(),
-                job.ended(),
-                job.index());
+        return job.withDone(job.done() + 1);
     }
 
     /**
@@ -62,25 +42,7 @@ final class JobFlaws {
                 held =
                         with(
                                 held,
-                                new JobRecord(
-                                        job.id(),
-                                        new JobKind.MovePool(
-                                                move.volume(),
-                                                move.pool(),
-                                                move.base(),
-                                                move.first(),
-                                                move.copied(),
-                                                move.copying(),
-                                                move.frozen(),
-                                                volume.accessEpoch()),
-                                        job.state(),
-                                        job.note(),
-                                        job.done(),
-                                        job.total(),
-                                        job.left(),
-                                        job.started(),
-                                        job.ended(),
-                                        job.index()));
+                                job.withKind(move.withHeld(volume.accessEpoch())));
             }
         }
         return held;
@@ -123,34 +85,6 @@ final class JobFlaws {
             int nextPoolId,
             SortedMap<NodeId, NodeRecord> nodes,
             JobBoard jobs) {
-        return new ControlState(
-                state.index(),
-                state.clusterId(),
-                state.nextVolumeId(),
-                nextPoolId,
-                nodes,
-                state.pools(),
-                state.placementGroups(),
-                state.volumes(),
-                state.hosts(),
-                state.nqns(),
-                state.mappings(),
-                state.hostGroups(),
-                state.qos(),
-                state.schedules(),
-                state.settings(),
-                jobs,
-                state.administration(),
-                state.versions(),
-                state.recovery(),
-                state.imports(),
-                state.access(),
-                state.mappingBook(),
-                state.projects(),
-                state.backups(),
-                state.mirrors(),
-                state.sites(),
-                state.locks(),
-                state.history());
+        return state.with().nextPoolId(nextPoolId).nodes(nodes).jobs(jobs).build();
     }
 }

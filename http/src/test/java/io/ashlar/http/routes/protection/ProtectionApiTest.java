@@ -7,6 +7,7 @@ import io.ashlar.control.backups.PolicyStatuses;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.metadata.backups.BackupRun;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupStatusBuilder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ class ProtectionApiTest extends MirrorPair {
                 + (backup.path("time").isString() ? " with a time" : "");
     }
 
-    private void change(Consumer<BackupStatus.Draft> change) {
+    private void change(Consumer<BackupStatusBuilder> change) {
         PolicyStatuses.update(
                 north.api.operations().control, "nightly", status -> status.with(change));
     }
@@ -86,18 +87,18 @@ class ProtectionApiTest extends MirrorPair {
         north.ok("PUT", POLICY, "{'repository': 'nas', 'volumes': ['db']}");
         assertThat(List.of(backup("db"), backup("logs"))).containsExactly("waiting", "none");
 
-        change(next -> next.last = Optional.of(run(System.currentTimeMillis())));
+        change(next -> next.last(Optional.of(run(System.currentTimeMillis()))));
         north.ok("PUT", POLICY, "{'volumes': ['db', 'logs']}");
         assertThat(List.of(backup("db"), backup("logs")))
                 .containsExactly("ok with a time", "waiting");
 
-        change(next -> next.last = Optional.of(run(1000)));
+        change(next -> next.last(Optional.of(run(1000))));
         assertThat(backup("db")).isEqualTo("overdue with a time");
-        change(next -> next.error = "no space");
+        change(next -> next.error("no space"));
         assertThat(backup("db")).isEqualTo("failed with a time");
         north.ok("PUT", POLICY, "{'volumes': ['logs']}");
         assertThat(backup("db")).isEqualTo("excluded with a time");
-        change(next -> next.damagedRuns = new TreeSet<>(Set.of(1L)));
+        change(next -> next.damagedRuns(new TreeSet<>(Set.of(1L))));
         assertThat(backup("db")).isEqualTo("damaged with a time");
     }
 

@@ -236,7 +236,7 @@ public final class BackupRules {
                 with(
                         taken.state(),
                         policy.with(
-                                status.with(next -> next.running = Optional.of(frozen)),
+                                status.with(next -> next.running(Optional.of(frozen))),
                                 step.index())));
     }
 

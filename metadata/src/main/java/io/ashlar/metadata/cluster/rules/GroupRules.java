@@ -237,7 +237,7 @@ final class GroupRules {
         TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
         members.put(
                 member.node(),
-                new Member(member.node(), member.incarnation(), member.bootId(), device));
+                member.withDevice(device));
         return step.applied(step.state().withGroup(next(step, group, members)));
     }
 
@@ -362,33 +362,13 @@ final class GroupRules {
 
     /** Another set of members under the same primary. */
     private static PgConfig next(Step step, PgConfig group, SortedMap<NodeId, Member> members) {
-        return new PgConfig(
-                group.id(),
-                group.epoch() + 1,
-                group.primaryEpoch(),
-                group.primary(),
-                members,
-                group.preferred(),
-                group.targets(),
-                group.targetsIndex(),
-                step.index(),
-                group.restarts());
+        return group.with().epoch(group.epoch() + 1).members(members).index(step.index()).build();
     }
 
     /** A new primary, whose term begins with this epoch. */
     private static PgConfig led(
             Step step, PgConfig group, NodeId primary, SortedMap<NodeId, Member> members) {
-        return new PgConfig(
-                group.id(),
-                group.epoch() + 1,
-                group.epoch() + 1,
-                primary,
-                members,
-                group.preferred(),
-                group.targets(),
-                group.targetsIndex(),
-                step.index(),
-                group.restarts());
+        return group.with().epoch(group.epoch() + 1).primaryEpoch(group.epoch() + 1).primary(primary).members(members).index(step.index()).build();
     }
 
     private static Result notPrimary(Step step, PgConfig group, ProcessId proposer) {

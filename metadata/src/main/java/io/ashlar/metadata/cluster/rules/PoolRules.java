@@ -116,11 +116,7 @@ final class PoolRules {
                 NodeRecord record = node(state, node);
                 members.put(
                         node,
-                        new Member(
-                                node,
-                                record.incarnation(),
-                                record.bootId(),
-                                devices.leastUsed(layout.forReplicas(record))));
+                        new Member(node, record.incarnation(), record.bootId(), devices.leastUsed(layout.forReplicas(record))));
             }
             groups.add(
                     new PgConfig(
@@ -233,19 +229,9 @@ final class PoolRules {
         // The configuration is as it was: its epoch and index stay.
         return step.applied(
                 state.withGroup(
-                        new PgConfig(
-                                group.id(),
-                                group.epoch(),
-                                group.primaryEpoch(),
-                                group.primary(),
-                                group.members(),
-                                command.wanted().primary(),
-                                targets,
-                                targets.equals(group.targets())
+                        group.with().preferred(command.wanted().primary()).targets(targets).targetsIndex(targets.equals(group.targets())
                                         ? group.targetsIndex()
-                                        : step.index(),
-                                group.index(),
-                                group.restarts())));
+                                        : step.index()).build()));
     }
 
     /**

@@ -63,17 +63,7 @@ final class QualifiedNames {
     }
 
     private SnapshotCommand.CreateClone of(SnapshotCommand.CreateClone c) {
-        return new SnapshotCommand.CreateClone(
-                of(c.name()),
-                c.source(),
-                c.layer(),
-                c.expectedAccessEpoch(),
-                c.origin(),
-                c.bytes(),
-                c.owner(),
-                c.lun(),
-                c.isForEveryHost(),
-                c.labels());
+        return c.withName(of(c.name()));
     }
 
     private HostCommand.MapWithMode of(HostCommand.MapWithMode c) {
