@@ -17,6 +17,7 @@
   </licenses>
 
   <modules>
+    <module>codegen</module>
     <module>common</module>
     <module>test-support</module>
     <module>api</module>
@@ -110,6 +111,7 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.helidon</groupId><artifactId>helidon-bom</artifactId><version>${helidon.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-codegen</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-test-support</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-api</artifactId><version>${project.version}</version></dependency>

@@ -6,6 +6,7 @@
   <name>Ashlar: the control state machine, its Raft engine and its view</name>
 
   <dependencies>
+    <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-codegen</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-common</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-security</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
@@ -36,6 +37,9 @@
             <!-- Ratis' relocated gRPC names annotations that its jar does not have. -->
             <arg>-Xlint:-classfile</arg>
           </compilerArgs>
+          <annotationProcessorPaths combine.children="append">
+            <path><groupId>io.ashlar</groupId><artifactId>ashlar-codegen</artifactId><version>${project.version}</version></path>
+          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>

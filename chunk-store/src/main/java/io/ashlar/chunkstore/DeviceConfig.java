@@ -1,9 +1,9 @@
 package io.ashlar.chunkstore;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.Check;
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.util.UUID;
 
@@ -48,7 +48,8 @@ public record DeviceConfig(
         long pendingBytesMax,
         QueuePolicy queue,
         long tickNanos,
-        Clock clock) implements DeviceConfigBuilder.With {
+        Clock clock)
+        implements DeviceConfigBuilder.With {
     public static final long WHOLE_FILE_SYSTEM = Long.MAX_VALUE;
 
     /** Smallest {@link #reserveBytes}: a few memtables and their logs must always fit. */
@@ -104,6 +105,6 @@ public record DeviceConfig(
 
     /** Sets RocksDB's memory limits. */
     public DeviceConfig withMemory(long memtableBytes, long blockCacheBytes) {
- return with().memtableBytes(memtableBytes).blockCacheBytes(blockCacheBytes).build();
-}
+        return with().memtableBytes(memtableBytes).blockCacheBytes(blockCacheBytes).build();
+    }
 }

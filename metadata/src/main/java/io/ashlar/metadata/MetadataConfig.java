@@ -1,12 +1,12 @@
 package io.ashlar.metadata;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.Generation;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.security.Membership;
 import io.ashlar.security.NodeCredentials;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +43,8 @@ public record MetadataConfig(
         UUID bootId,
         Timing timing,
         Consumer<String> halted,
-        Optional<NodeCredentials> credentials) implements MetadataConfigBuilder.With {
+        Optional<NodeCredentials> credentials)
+        implements MetadataConfigBuilder.With {
     public MetadataConfig {
         voters = List.copyOf(voters);
     }

@@ -1,7 +1,7 @@
 package io.ashlar.replication;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.metadata.MetadataClient;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * Timeouts and limits of the placement-group protocol. Times are in nanoseconds. The failover
@@ -32,7 +32,8 @@ public record ReplicationSettings(
         long learnBytesInFlight,
         long stableNanos,
         int handOversMax,
-        long reconcileBytes) implements ReplicationSettingsBuilder.With {
+        long reconcileBytes)
+        implements ReplicationSettingsBuilder.With {
     private static final long MILLI = 1_000_000L;
 
     public static final ReplicationSettings DEFAULT =
@@ -49,12 +50,11 @@ public record ReplicationSettings(
                     16 << 20);
 
     public ReplicationSettings withLimits(int entries, int pieceBytes, int pieceBytesInFlight) {
-        return with().logEntriesMax(entries).copyBytes(pieceBytes).copyBytesInFlight(pieceBytesInFlight).build();
+        return with().logEntriesMax(entries)
+                .copyBytes(pieceBytes)
+                .copyBytesInFlight(pieceBytesInFlight)
+                .build();
     }
-
-    
-
-    
 
     public ReplicationSettings withLearning(long bytesInFlight) {
         return withLearnBytesInFlight(bytesInFlight);

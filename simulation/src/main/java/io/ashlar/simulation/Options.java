@@ -1,6 +1,5 @@
 package io.ashlar.simulation;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.simulation.faults.FaultInjector;
@@ -14,9 +13,9 @@ import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * The parameters of one run, all derived from the seed.
@@ -49,7 +48,8 @@ public record Options(
         FaultInjector.Settings faults,
         Operation operation,
         long faultNanos,
-        boolean endWithPowerCut) implements OptionsBuilder.With {
+        boolean endWithPowerCut)
+        implements OptionsBuilder.With {
     static final List<String> SITES = List.of("east", "west");
 
     private static final long MICRO = SimWorld.MICRO;
@@ -158,7 +158,7 @@ public record Options(
      * @param focus what the clone workload favours
      */
     @RecordBuilder
-public record Load(
+    public record Load(
             int volumes,
             int hosts,
             HostStyle style,
@@ -178,10 +178,15 @@ public record Load(
             boolean changesPools,
             boolean keepers,
             boolean remaps,
-            Focus focus) implements OptionsLoadBuilder.With {
+            Focus focus)
+            implements OptionsLoadBuilder.With {
         /** With busier clients. */
         public Load busy(int manyClients, long thinkNanos, double writes, long patience) {
-            return with().clients(manyClients).thinkNanosMax(thinkNanos).writeShare(writes).patienceNanos(patience).build();
+            return with().clients(manyClients)
+                    .thinkNanosMax(thinkNanos)
+                    .writeShare(writes)
+                    .patienceNanos(patience)
+                    .build();
         }
 
         /** Two small volumes that nothing uses. */
@@ -278,8 +283,6 @@ public record Load(
         public Load from(HostStyle other) {
             return with().style(other).neighbours(other).build();
         }
-
-
     }
 
     /** Draws random parameters from the seed. */
@@ -423,8 +426,6 @@ public record Load(
     public Options withPowerCut(boolean atTheEnd) {
         return withEndWithPowerCut(atTheEnd);
     }
-
-
 
     SimulatedOwner.Settings owner(List<Region> regions) {
         return new SimulatedOwner.Settings(

@@ -1,8 +1,8 @@
 package io.ashlar.volume;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.Check;
 import io.ashlar.metadata.failover.FailoverTimers;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 
@@ -58,7 +58,8 @@ public record VolumeSettings(
         int hostsMax,
         int installsMax,
         int lowSpacePercent,
-        MoveSettings moves) implements VolumeSettingsBuilder.With {
+        MoveSettings moves)
+        implements VolumeSettingsBuilder.With {
     private static final long MIB = 1024 * 1024;
 
     /** The default without real sockets. A node queries its kernel. */
@@ -128,12 +129,14 @@ public record VolumeSettings(
 
     /** Returns a copy with every memory limit capped at {@code bytesMax}. */
     public VolumeSettings withBytesMax(long bytesMax) {
-        return with().nodeBytesMax(Math.min(nodeBytesMax, bytesMax)).hostBytesMax(Math.min(hostBytesMax, bytesMax)).volumeBytesMax(Math.min(volumeBytesMax, bytesMax)).ownedBytesMax(Math.min(ownedBytesMax, bytesMax)).build();
+        return with().nodeBytesMax(Math.min(nodeBytesMax, bytesMax))
+                .hostBytesMax(Math.min(hostBytesMax, bytesMax))
+                .volumeBytesMax(Math.min(volumeBytesMax, bytesMax))
+                .ownedBytesMax(Math.min(ownedBytesMax, bytesMax))
+                .build();
     }
 
     public VolumeSettings withReceiveBuffer(IntSupplier bytes) {
         return withReceiveBufferBytes(bytes);
     }
-
-    
 }

@@ -199,7 +199,8 @@ public final class BackupScheduler {
                         set(
                                 policy,
                                 next -> {
-                                    next.task(Optional.of(
+                                    next.task(
+                                            Optional.of(
                                                     new BackupTask(
                                                             policy.revision(),
                                                             kind,
@@ -208,7 +209,8 @@ public final class BackupScheduler {
                                                             false,
                                                             done,
                                                             total)));
-                                    next.verification(kind == BackupTask.Kind.VERIFY
+                                    next.verification(
+                                            kind == BackupTask.Kind.VERIFY
                                                     ? next.verification().opened()
                                                     : next.verification());
                                 }));
@@ -225,7 +227,8 @@ public final class BackupScheduler {
                             next.nextRun(run + 1);
                             next.dueMillis(now);
                             next.isRequested(false);
-                            next.task(Optional.of(
+                            next.task(
+                                    Optional.of(
                                             new BackupTask(
                                                     policy.revision(),
                                                     BackupTask.Kind.BACKUP,
@@ -234,7 +237,8 @@ public final class BackupScheduler {
                                                     false,
                                                     0,
                                                     bytes)));
-                            next.running(Optional.of(
+                            next.running(
+                                    Optional.of(
                                             new BackupRun(
                                                     run,
                                                     now,

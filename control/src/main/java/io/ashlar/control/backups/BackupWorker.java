@@ -158,7 +158,8 @@ final class BackupWorker implements Runnable {
             assignment.update(next -> {
                 end(next);
                 next.damagedRuns(Findings.bounded(lost));
-                next.verification(new BackupStatus.Verification(
+                next.verification(
+                        new BackupStatus.Verification(
                                 false, "", context.env().wallClock().millis()));
             });
         } else {
@@ -177,7 +178,8 @@ final class BackupWorker implements Runnable {
             lostRuns.forEach(run -> lost.add(Backup.id(former.series(), run)));
             return begun.with(next -> {
                 next.ledger(next.ledger().withLost(Findings.bounded(lost)));
-                next.verification(isVerificationOpen ? next.verification().opened() : next.verification());
+                next.verification(
+                        isVerificationOpen ? next.verification().opened() : next.verification());
             });
         });
     }
@@ -311,7 +313,9 @@ final class BackupWorker implements Runnable {
             progress = now;
             if (isReportDue()) {
                 assignment.update(next -> {
-                    next.task(next.task().map(task -> task.advanced(now.position(), task.totalBytes())));
+                    next.task(
+                            next.task()
+                                    .map(task -> task.advanced(now.position(), task.totalBytes())));
                     next.running(Optional.of(run(checkpoint)));
                 });
             }
@@ -321,9 +325,11 @@ final class BackupWorker implements Runnable {
         public void onCheckpoint(ObjectId object) {
             checkpoint = object.toString();
             assignment.update(next -> {
-                next.task(next.task().map(task ->
-                                task.advanced(progress.position(), task.totalBytes())
-                                        .withoutFailures()));
+                next.task(
+                        next.task()
+                                .map(task ->
+                                        task.advanced(progress.position(), task.totalBytes())
+                                                .withoutFailures()));
                 next.running(Optional.of(run(checkpoint)));
                 next.error("");
             });
@@ -347,7 +353,8 @@ final class BackupWorker implements Runnable {
         Consumer<BackupStatusBuilder> findings =
                 next -> {
                     Findings.record(next, inventory);
-                    next.ledger(next.ledger()
+                    next.ledger(
+                            next.ledger()
                                     .withRuns(next.ledger().retainedRuns(), pruned == null)
                                     .withUnreadable(Findings.unreadable(newest.manifest())));
                     next.isRequested(next.isRequested() || inventory.needsRepair());

@@ -158,9 +158,11 @@ public final class Cleanup {
     private static BackupStatus without(BackupStatus status, Set<Long> runs, Inventory left) {
         return status.with(next -> {
             next.damagedRuns(minus(next.damagedRuns(), runs::contains));
-            next.ledger(next.ledger().withRuns(
-                            minus(next.ledger().retainedRuns(), runs::contains),
-                            next.ledger().isDeletionDenied()));
+            next.ledger(
+                    next.ledger()
+                            .withRuns(
+                                    minus(next.ledger().retainedRuns(), runs::contains),
+                                    next.ledger().isDeletionDenied()));
             next.repositoryBytes(left.bytes());
         });
     }
@@ -321,10 +323,13 @@ public final class Cleanup {
                             policy.name(),
                             status ->
                                     status.with(next ->
-                                            next.ledger(next.ledger().withLost(
-                                                            minus(
-                                                                    next.ledger().lostBackups(),
-                                                                    isMeant)))));
+                                            next.ledger(
+                                                    next.ledger()
+                                                            .withLost(
+                                                                    minus(
+                                                                            next.ledger()
+                                                                                    .lostBackups(),
+                                                                            isMeant)))));
                 }
             }
         }

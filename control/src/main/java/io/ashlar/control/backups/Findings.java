@@ -27,8 +27,11 @@ final class Findings {
     static void record(BackupStatusBuilder next, Inventory inventory) {
         next.damagedRuns(bounded(inventory.damagedRuns()));
         next.repositoryBytes(inventory.bytes());
-        next.ledger(next.ledger().withRuns(
-                        bounded(inventory.retainedRuns()), next.ledger().isDeletionDenied()));
+        next.ledger(
+                next.ledger()
+                        .withRuns(
+                                bounded(inventory.retainedRuns()),
+                                next.ledger().isDeletionDenied()));
     }
 
     /** Keeps the highest elements that the control state has room for. */

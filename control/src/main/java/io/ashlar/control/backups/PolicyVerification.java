@@ -126,8 +126,11 @@ final class PolicyVerification {
             long position = done;
             if (isReportDue.getAsBoolean()) {
                 assignment.update(next -> {
-                    next.task(next.task().map(task -> task.advanced(position, total).withoutFailures()));
-                    next.verification(new BackupStatus.Verification(
+                    next.task(
+                            next.task()
+                                    .map(task -> task.advanced(position, total).withoutFailures()));
+                    next.verification(
+                            new BackupStatus.Verification(
                                     true, prefix + pack.getKey(), begun.doneMillis()));
                 });
             }

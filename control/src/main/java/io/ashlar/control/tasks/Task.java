@@ -20,7 +20,8 @@ public record Task(
         BooleanSupplier mayRun,
         Duration timeLimit,
         boolean needsPlatformThread,
-        Runnable cleanup) implements TaskBuilder.With {
+        Runnable cleanup)
+        implements TaskBuilder.With {
     /** The result of a task's last step. */
     public static final Duration END = Duration.ofNanos(-1);
 
@@ -78,8 +79,6 @@ public record Task(
     public Task onPlatformThread() {
         return withNeedsPlatformThread(true);
     }
-
-    
 
     /** Restarts the time limit of the step that calls it. Does nothing outside a step. */
     public static void noteProgress() {

@@ -205,12 +205,12 @@ class BackupModelTest {
                 case 0 -> deleting(cluster.status().series(), () -> cluster.cleanup().prune());
                 case 1, 2 -> delete(cluster, choice == 2);
                 case 3, 4 -> {
-                    cluster.request(next -> next.verification = next.verification.opened());
+                    cluster.request(next -> next.verification(next.verification().opened()));
                     cluster.step();
                 }
                 default -> {
                     if (cluster.isIdle()) {
-                        cluster.request(next -> next.isRequested = true);
+                        cluster.request(next -> next.isRequested(true));
                     }
                     IntStream.range(0, 1 + random.nextInt(3)).forEach(_ -> cluster.step());
                 }

@@ -483,7 +483,8 @@ class HealthCodesTest extends ApiFixture {
                     mirror(next -> next.problems = new Mirror.Problems(true, "", ""));
             case MIRROR_MISMATCH ->
                     mirror(next ->
-                            next.verification(new Mirror.Verification(
+                            next.verification(
+                                    new Mirror.Verification(
                                             Optional.empty(), 0, "volume db differs")));
             case VOLUME_BACKUP_FAILED ->
                     backUp(0, status -> status.error("the server is full; free some space"));
@@ -495,8 +496,10 @@ class HealthCodesTest extends ApiFixture {
                     backUp(
                             0,
                             status ->
-                                    status.ledger(status.ledger().withLost(
-                                                    new TreeSet<>(List.of("0000000a-1")))));
+                                    status.ledger(
+                                            status.ledger()
+                                                    .withLost(
+                                                            new TreeSet<>(List.of("0000000a-1")))));
             case VOLUME_NOT_BACKED_UP -> {
                 backUp(0, _ -> {});
                 change("DELETE", "/v1/volumes/db", "");
@@ -654,8 +657,10 @@ class HealthCodesTest extends ApiFixture {
                 0,
                 status -> {
                     status.last(Optional.of(new BackupRun(9, now, new TreeMap<>(), "", 0, 0)));
-                    status.ledger(status.ledger().withExtra(
-                                    new TreeSet<>(List.of(now - 7_200_000, now - 1, now))));
+                    status.ledger(
+                            status.ledger()
+                                    .withExtra(
+                                            new TreeSet<>(List.of(now - 7_200_000, now - 1, now))));
                 });
         change("PATCH", "/v1/locks", "{'delaySeconds': 3600}");
         var ignored = new HealthMute("VOLUME_BACKUP_DISPLACED", "", Long.MAX_VALUE);

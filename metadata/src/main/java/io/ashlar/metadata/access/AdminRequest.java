@@ -1,7 +1,7 @@
 package io.ashlar.metadata.access;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.NodeId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * A request to the administration API, as described by the node that received it.
@@ -28,7 +28,8 @@ public record AdminRequest(
         String user,
         String action,
         String detail,
-        String token) implements AdminRequestBuilder.With {
+        String token)
+        implements AdminRequestBuilder.With {
     /** Without a token. */
     public AdminRequest(
             String key,

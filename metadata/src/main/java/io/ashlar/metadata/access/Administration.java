@@ -1,6 +1,5 @@
 package io.ashlar.metadata.access;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.metadata.health.EventLog;
 import io.ashlar.metadata.health.HealthMute;
 import io.ashlar.metadata.health.NotificationChannel;
@@ -8,6 +7,7 @@ import io.ashlar.metadata.model.Eviction;
 import io.ashlar.metadata.model.FailoverMode;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.SortedMaps;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -36,7 +36,8 @@ public record Administration(
         EventLog eventLog,
         List<AuditEntry> displacedAudit,
         SortedMap<String, NotificationChannel> channels,
-        FailoverMode failover) implements AdministrationBuilder.With {
+        FailoverMode failover)
+        implements AdministrationBuilder.With {
     /** No number of voters is set: three, or as many as there are. */
     public static final int VOTERS_AUTO = 0;
 
@@ -66,10 +67,6 @@ public record Administration(
                 Collections.emptySortedMap(),
                 FailoverMode.AUTO);
     }
-
-    
-
-    
 
     public Administration with(FailoverMode mode) {
         return withFailover(mode);
@@ -110,14 +107,10 @@ public record Administration(
         return with(entry).withDisplacedAudit(displaced);
     }
 
-    
-
     /** All entries of the audit log that are kept, in order. */
     public List<AuditEntry> wholeAudit() {
         return Stream.concat(displacedAudit.stream(), audit.stream()).toList();
     }
-
-    
 
     public Administration with(String key, DoneRequest request) {
         SortedMap<String, DoneRequest> kept = requests;
@@ -134,6 +127,4 @@ public record Administration(
         }
         return withRequests(SortedMaps.with(kept, key, request));
     }
-
-    
 }

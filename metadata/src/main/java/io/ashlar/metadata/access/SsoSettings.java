@@ -1,8 +1,8 @@
 package io.ashlar.metadata.access;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.metadata.model.Names;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,8 @@ public record SsoSettings(
         long sessionSeconds,
         List<Grant> grants,
         List<String> scopes,
-        Optional<Sealed> clientSecret) implements SsoSettingsBuilder.With {
+        Optional<Sealed> clientSecret)
+        implements SsoSettingsBuilder.With {
 
     private static final int TEXT_MAX = 512;
     private static final int CERTIFICATES_MAX = 16 << 10;

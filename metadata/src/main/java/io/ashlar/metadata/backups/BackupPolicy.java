@@ -1,10 +1,10 @@
 package io.ashlar.metadata.backups;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.volumes.VolumeLookup;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -46,14 +46,15 @@ public record BackupPolicy(
      * @param verifySeconds the time between verifications; 0 for none
      */
     @RecordBuilder
-public record Settings(
+    public record Settings(
             String repository,
             long everySeconds,
             long atSeconds,
             Keep keep,
             long bytesPerSecond,
             long verifySeconds,
-            BackupSelection selection) implements BackupPolicySettingsBuilder.With {
+            BackupSelection selection)
+            implements BackupPolicySettingsBuilder.With {
         /** With only the settings of format version 2. */
         public Settings(
                 String repository,

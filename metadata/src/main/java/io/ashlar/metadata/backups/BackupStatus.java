@@ -1,15 +1,14 @@
 package io.ashlar.metadata.backups;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.Check;
 import io.ashlar.metadata.model.Limits;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +39,8 @@ public record BackupStatus(
         String error,
         SortedSet<Long> damagedRuns,
         long repositoryBytes,
-        Ledger ledger) implements BackupStatusBuilder.With {
+        Ledger ledger)
+        implements BackupStatusBuilder.With {
     /**
      * What the cluster knows about the repository, so that it notices a loss of all objects.
      *
@@ -162,6 +162,4 @@ public record BackupStatus(
                 0,
                 Ledger.NONE);
     }
-
-
 }

@@ -1,7 +1,7 @@
 package io.ashlar.metadata.cluster;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.Check;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,8 @@ public record ClusterSettings(
         long copyBytesPerSecondMin,
         long copyBytesPerSecondMax,
         boolean explicitAlua,
-        Duration trash) implements ClusterSettingsBuilder.With {
+        Duration trash)
+        implements ClusterSettingsBuilder.With {
     public static final Duration AWAY_MIN = Duration.ofSeconds(1);
     public static final Duration AWAY_MAX = Duration.ofDays(365);
     public static final Duration TRASH_MAX = Duration.ofDays(365);
@@ -75,12 +76,6 @@ public record ClusterSettings(
         Check.argument(
                 trash.getNano() % 1_000_000 == 0, "trash %s, whole milliseconds are needed", trash);
     }
-
-    
-
-    
-
-    
 
     /** The problem and its remedy if the settings are invalid; otherwise null. */
     public @Nullable String problem() {

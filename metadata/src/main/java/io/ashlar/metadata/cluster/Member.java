@@ -1,9 +1,9 @@
 package io.ashlar.metadata.cluster;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.UUID;
 
 /**
@@ -13,7 +13,8 @@ import java.util.UUID;
  * @param bootId the host's boot when the member was configured
  */
 @RecordBuilder
-public record Member(NodeId node, long incarnation, UUID bootId, DeviceId device) implements MemberBuilder.With {
+public record Member(NodeId node, long incarnation, UUID bootId, DeviceId device)
+        implements MemberBuilder.With {
     public ProcessId process() {
         return new ProcessId(node, incarnation);
     }

@@ -1,11 +1,11 @@
 package io.ashlar.metadata.cluster;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.model.Limits;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +42,8 @@ public record NodeRecord(
         AdminState adminState,
         Settings settings,
         int controllerRange,
-        NodeTraits traits) implements NodeRecordBuilder.With {
+        NodeTraits traits)
+        implements NodeRecordBuilder.With {
     private static final long GIB = 1L << 30;
 
     public NodeRecord {
@@ -132,9 +133,7 @@ public record NodeRecord(
     }
 
     public NodeRecord withDrainingDevices(SortedSet<DeviceId> devices) {
-        return with(
-                adminState,
-                settings.withDrainingDevices(devices));
+        return with(adminState, settings.withDrainingDevices(devices));
     }
 
     /** The same process with other devices: one has failed, or was replaced. */
@@ -158,7 +157,8 @@ public record NodeRecord(
     }
 
     private NodeRecord withPortals(List<String> iscsi, List<String> nvme, List<String> rdma) {
-        return withAddresses(new Addresses(
+        return withAddresses(
+                new Addresses(
                         iscsi,
                         addresses.data(),
                         addresses.liveness(),
@@ -182,8 +182,6 @@ public record NodeRecord(
         return with().adminState(state).settings(other).build();
     }
 
-    
-
     public NodeRecord with(NodeTraits other) {
         return withTraits(other);
     }
@@ -191,8 +189,6 @@ public record NodeRecord(
     public NodeRecord with(Settings other) {
         return with(adminState, other);
     }
-
-    
 
     /**
      * An administrator's overrides of a node's configuration and capacity.
@@ -205,13 +201,14 @@ public record NodeRecord(
      * @param classes of those devices whose reported class does not apply
      */
     @RecordBuilder
-public record Settings(
+    public record Settings(
             int weight,
             String failureDomain,
             Optional<NodeId> heir,
             SortedSet<DeviceId> drainingDevices,
             String site,
-            SortedMap<DeviceId, DeviceClass> classes) implements NodeRecordSettingsBuilder.With {
+            SortedMap<DeviceId, DeviceClass> classes)
+            implements NodeRecordSettingsBuilder.With {
         public static final Settings NONE = new Settings(0, "", Optional.empty());
 
         public Settings {
@@ -224,15 +221,9 @@ public record Settings(
             this(weight, failureDomain, heir, new TreeSet<>(), "", new TreeMap<>());
         }
 
-        
-
         public Settings withWeightAndDomain(int otherWeight, String domain) {
             return with().weight(otherWeight).failureDomain(domain).build();
         }
-
-        
-
-        
     }
 
     /** The state that an administrator has requested for a node. */

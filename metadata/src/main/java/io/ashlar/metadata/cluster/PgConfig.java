@@ -1,9 +1,9 @@
 package io.ashlar.metadata.cluster;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -37,7 +37,8 @@ public record PgConfig(
         SortedSet<NodeId> targets,
         long targetsIndex,
         long index,
-        RestartPoints restarts) implements PgConfigBuilder.With {
+        RestartPoints restarts)
+        implements PgConfigBuilder.With {
     public PgConfig {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         targets = Collections.unmodifiableSortedSet(new TreeSet<>(targets));
@@ -82,7 +83,12 @@ public record PgConfig(
      * members in a new term. Learners start again, since the targets' index changes.
      */
     public PgConfig afterSplit(PgId group, long at) {
-        return with().id(group).epoch(epoch + 1).primaryEpoch(epoch + 1).targetsIndex(at).index(at).build();
+        return with().id(group)
+                .epoch(epoch + 1)
+                .primaryEpoch(epoch + 1)
+                .targetsIndex(at)
+                .index(at)
+                .build();
     }
 
     /** The planned placement. */

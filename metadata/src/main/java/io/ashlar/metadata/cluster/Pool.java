@@ -1,8 +1,8 @@
 package io.ashlar.metadata.cluster;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.Striping;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * A pool of placement groups.
@@ -27,7 +27,8 @@ public record Pool(
         PoolCoding coding,
         PoolLayout layout,
         FragmentInventory inventory,
-        PoolDamage damage) implements PoolBuilder.With {
+        PoolDamage damage)
+        implements PoolBuilder.With {
     /** A new pool. */
     public Pool(
             int id,

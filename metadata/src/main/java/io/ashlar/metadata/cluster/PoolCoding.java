@@ -1,9 +1,9 @@
 package io.ashlar.metadata.cluster;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -34,7 +34,8 @@ public record PoolCoding(
         int parityMin,
         boolean isBalancing,
         long revision,
-        GroupSet left) implements PoolCodingBuilder.With {
+        GroupSet left)
+        implements PoolCodingBuilder.With {
     public static final long COLD_SECONDS_DEFAULT = 3600;
     public static final long COLD_SECONDS_MAX = 365 * 86_400;
 
@@ -78,8 +79,6 @@ public record PoolCoding(
         return code.isPresent() && layout.openDomains() >= code.get().width();
     }
 
-    
-
     /** The same, with a balance due. */
     public PoolCoding unbalanced() {
         return withIsBalancing(false);
@@ -109,7 +108,10 @@ public record PoolCoding(
     public PoolCoding recovered(
             Collection<NodeRecord> nodes, long index, Collection<PgConfig> groups) {
         var unknown =
-                with().parityMin(isActive() ? parityMin : 1).isBalancing(false).revision(index).build();
+                with().parityMin(isActive() ? parityMin : 1)
+                        .isBalancing(false)
+                        .revision(index)
+                        .build();
         return unknown.revised(code, FragmentLayout.of(nodes, _ -> false), false, index, groups)
                 .withAllDevicesOf(nodes);
     }
@@ -131,7 +133,10 @@ public record PoolCoding(
         }
         return code.isEmpty() && !hasRemnants
                 ? NONE
-                : with().holders(layout.devices()).parityMin(code.map(ErasureCode::parity).orElse(parityMin)).left(groups).build();
+                : with().holders(layout.devices())
+                        .parityMin(code.map(ErasureCode::parity).orElse(parityMin))
+                        .left(groups)
+                        .build();
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.ashlar.metadata.jobs;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /** The kinds of jobs. */
@@ -56,7 +56,7 @@ public sealed interface JobKind {
      *     it is not holding
      */
     @RecordBuilder
-record MovePool(
+    record MovePool(
             VolumeId volume,
             int pool,
             int base,

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.jobs;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.metadata.cluster.GroupSet;
 import io.ashlar.metadata.model.JobStamp;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,8 @@ public record JobRecord(
         GroupSet left,
         JobStamp started,
         @Nullable JobStamp ended,
-        long index) implements JobRecordBuilder.With {
+        long index)
+        implements JobRecordBuilder.With {
     /** The state of a job. */
     public enum State {
         RUNNING,

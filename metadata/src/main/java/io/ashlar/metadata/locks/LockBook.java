@@ -1,10 +1,10 @@
 package io.ashlar.metadata.locks;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.SortedMaps;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,8 @@ public record LockBook(
         SortedMap<VolumeId, SortedMap<Long, Deadline>> snapshots,
         SortedMap<VolumeId, Deadline> trash,
         List<PendingChange> pending,
-        List<ReleaseVote> votes) implements LockBookBuilder.With {
+        List<ReleaseVote> votes)
+        implements LockBookBuilder.With {
     /**
      * The most that the clock advances at once. Each deadline gets this much more, since the step
      * in progress began before it.
@@ -113,8 +114,6 @@ public record LockBook(
                         : SortedMaps.with(snapshots, volume, locks));
     }
 
-    
-
     public LockBook withClock(long millis) {
         return withClockMillis(millis);
     }
@@ -122,10 +121,4 @@ public record LockBook(
     public LockBook with(LockSettings others) {
         return withSettings(others);
     }
-
-    
-
-    
-
-    
 }

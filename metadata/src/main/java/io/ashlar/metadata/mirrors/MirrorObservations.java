@@ -1,7 +1,7 @@
 package io.ashlar.metadata.mirrors;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.VolumeId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.Set;
 import java.util.SortedMap;
@@ -27,7 +27,8 @@ public record MirrorObservations(
         SortedSet<VolumeId> scheduledOnPeer,
         SortedMap<VolumeId, String> namesOnPeer,
         String snapshotError,
-        String peerWarning) implements MirrorObservationsBuilder.With {
+        String peerWarning)
+        implements MirrorObservationsBuilder.With {
     public static final MirrorObservations NONE =
             new MirrorObservations(
                     0,
@@ -47,8 +48,6 @@ public record MirrorObservations(
         return withNoPointSinceMillis(millis);
     }
 
-    
-
     MirrorObservations limitedTo(Set<VolumeId> volumes) {
         var backedUp = new TreeSet<>(backedUpOnPeer);
         var scheduled = new TreeSet<>(scheduledOnPeer);
@@ -56,6 +55,9 @@ public record MirrorObservations(
         backedUp.retainAll(volumes);
         scheduled.retainAll(volumes);
         names.keySet().retainAll(volumes);
-        return with().backedUpOnPeer(backedUp).scheduledOnPeer(scheduled).namesOnPeer(names).build();
+        return with().backedUpOnPeer(backedUp)
+                .scheduledOnPeer(scheduled)
+                .namesOnPeer(names)
+                .build();
     }
 }

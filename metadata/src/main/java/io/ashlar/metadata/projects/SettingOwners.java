@@ -1,9 +1,9 @@
 package io.ashlar.metadata.projects;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.model.SortedMaps;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -27,7 +27,8 @@ public record SettingOwners(
         SortedMap<VolumeId, SortedSet<Long>> projectProtections,
         SortedSet<String> projectFences,
         SortedSet<String> adminSchedules,
-        SortedSet<Long> adminJobs) implements SettingOwnersBuilder.With {
+        SortedSet<Long> adminJobs)
+        implements SettingOwnersBuilder.With {
     public static final SettingOwners EMPTY =
             new SettingOwners(
                     Collections.emptySortedMap(),
@@ -38,7 +39,8 @@ public record SettingOwners(
 
     /** Null makes the volume's present limits the administrator's. */
     public SettingOwners withQosCeiling(VolumeId volume, @Nullable QosLimits ceiling) {
-        return withQosCeilings(ceiling == null
+        return withQosCeilings(
+                ceiling == null
                         ? SortedMaps.without(qosCeilings, volume)
                         : SortedMaps.with(qosCeilings, volume, ceiling));
     }
@@ -50,7 +52,8 @@ public record SettingOwners(
     public SettingOwners withProjectProtection(VolumeId volume, long layer, boolean isProjects) {
         SortedSet<Long> layers =
                 SortedMaps.withMember(projectProtectionsOf(volume), layer, isProjects);
-        return withProjectProtections(layers.isEmpty()
+        return withProjectProtections(
+                layers.isEmpty()
                         ? SortedMaps.without(projectProtections, volume)
                         : SortedMaps.with(projectProtections, volume, layers));
     }

@@ -47,8 +47,7 @@ public final class StoredSplits {
         List<PgConfig> children = new ArrayList<>();
         for (PgConfig parent : state.groupsOf(pool.id())) {
             for (PgId child : parent.id().children(pool.pgCount(), count)) {
-                children.add(
-                        parent.withId(child));
+                children.add(parent.withId(child));
             }
         }
         int version = Math.max(state.versions().active(), FORMAT_VERSION);

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.snapshots;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.Check;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.ProcessId;
@@ -9,6 +8,7 @@ import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.volumes.CopyPointRecord;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -135,7 +135,7 @@ public sealed interface SnapshotCommand extends Command {
      * @param isForEveryHost whether to map it to every host under the lowest free LUN
      */
     @RecordBuilder
-record CreateClone(
+    record CreateClone(
             String name,
             VolumeId source,
             long layer,

@@ -1,12 +1,12 @@
 package io.ashlar.metadata.snapshots;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -38,7 +38,8 @@ public record SnapshotSchedule(
         long atSeconds,
         int keep,
         long doneMillis,
-        long lockSeconds) implements SnapshotScheduleBuilder.With {
+        long lockSeconds)
+        implements SnapshotScheduleBuilder.With {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("-yyyyMMdd-HHmm", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Pattern TIME_PATTERN = Pattern.compile("-\\d{8}-\\d{4}");

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.state;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -37,6 +36,7 @@ import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeLookup;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.volumes.VolumeTable;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -310,7 +310,11 @@ public record ControlState(
     public ControlState withoutNode(NodeId node) {
         TreeMap<NodeId, NodeRecord> left = new TreeMap<>(nodes);
         left.remove(node);
-        return with().nodes(Collections.unmodifiableSortedMap(left)).access(access.withoutNode(node)).versions(versions.withoutNode(node)).history(history.withDiverged(node, false)).build();
+        return with().nodes(Collections.unmodifiableSortedMap(left))
+                .access(access.withoutNode(node))
+                .versions(versions.withoutNode(node))
+                .history(history.withDiverged(node, false))
+                .build();
     }
 
     /** A pool's groups, in the order of their indexes. */
@@ -321,7 +325,10 @@ public record ControlState(
     public ControlState withPool(Pool pool, Collection<PgConfig> groups) {
         TreeMap<PgId, PgConfig> all = new TreeMap<>(placementGroups);
         groups.forEach(group -> all.put(group.id(), group));
-        return with().nextPoolId(Math.max(nextPoolId, pool.id() + 1)).pools(SortedMaps.with(pools, pool.id(), pool)).placementGroups(Collections.unmodifiableSortedMap(all)).build();
+        return with().nextPoolId(Math.max(nextPoolId, pool.id() + 1))
+                .pools(SortedMaps.with(pools, pool.id(), pool))
+                .placementGroups(Collections.unmodifiableSortedMap(all))
+                .build();
     }
 
     public ControlState withoutPool(int pool) {
@@ -329,7 +336,10 @@ public record ControlState(
         left.remove(pool);
         TreeMap<PgId, PgConfig> groups = new TreeMap<>(placementGroups);
         groups.keySet().removeIf(group -> group.pool() == pool);
-        return with().pools(Collections.unmodifiableSortedMap(left)).placementGroups(Collections.unmodifiableSortedMap(groups)).qos(qos.withPool(pool, QosLimits.NONE).withLatencyTarget(pool, 0)).build();
+        return with().pools(Collections.unmodifiableSortedMap(left))
+                .placementGroups(Collections.unmodifiableSortedMap(groups))
+                .qos(qos.withPool(pool, QosLimits.NONE).withLatencyTarget(pool, 0))
+                .build();
     }
 
     public ControlState withGroup(PgConfig group) {
@@ -358,7 +368,9 @@ public record ControlState(
     }
 
     public ControlState withVolume(VolumeRecord volume) {
-        return with().nextVolumeId(Math.max(nextVolumeId, volume.id().value() + 1)).volumes(volumeTable().with(volume.id(), volume)).build();
+        return with().nextVolumeId(Math.max(nextVolumeId, volume.id().value() + 1))
+                .volumes(volumeTable().with(volume.id(), volume))
+                .build();
     }
 
     /** Replaces the records of existing volumes. */
@@ -377,14 +389,20 @@ public record ControlState(
         for (VolumeRecord each : left.dependentsOf(volume)) {
             left = left.with(each.id(), each.with(each.layers().afterLossOf(volume)));
         }
-        return with().volumes(left).imports(imports.without(volume)).build().withoutSettingsOf(volume);
+        return with().volumes(left)
+                .imports(imports.without(volume))
+                .build()
+                .withoutSettingsOf(volume);
     }
 
     /**
      * A copy in which the volume has no QoS limits and no base, and is in no schedule or policy.
      */
     public ControlState withoutSettingsOf(VolumeId volume) {
-        return with().qos(qos.with(volume, QosLimits.NONE).with(volume, VolumePriority.DEFAULT)).schedules(schedulesWithout(volume)).backups(backups.without(volume)).build();
+        return with().qos(qos.with(volume, QosLimits.NONE).with(volume, VolumePriority.DEFAULT))
+                .schedules(schedulesWithout(volume))
+                .backups(backups.without(volume))
+                .build();
     }
 
     private SortedMap<String, SnapshotSchedule> schedulesWithout(VolumeId volume) {
@@ -410,7 +428,7 @@ public record ControlState(
     }
 
     @Override
-public ControlState withNqns(SortedMap<String, String> others) {
+    public ControlState withNqns(SortedMap<String, String> others) {
         return with().nqns(Collections.unmodifiableSortedMap(others)).build();
     }
 
@@ -453,7 +471,9 @@ public ControlState withNqns(SortedMap<String, String> others) {
 
     /** A copy that never assigns ids below these. */
     public ControlState withNextIds(long volume, int pool) {
-        return with().nextVolumeId(Math.max(nextVolumeId, volume)).nextPoolId(Math.max(nextPoolId, pool)).build();
+        return with().nextVolumeId(Math.max(nextVolumeId, volume))
+                .nextPoolId(Math.max(nextPoolId, pool))
+                .build();
     }
 
     /** All nodes but the witnesses, by id. */
@@ -483,7 +503,6 @@ public ControlState withNqns(SortedMap<String, String> others) {
         VolumeRecord volume = volumes.get(id);
         return volume == null ? "" : volume.project();
     }
-
 
     /** A volume that is known to exist. */
     public VolumeRecord volume(VolumeId id) {

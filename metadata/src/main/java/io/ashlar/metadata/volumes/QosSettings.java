@@ -1,10 +1,10 @@
 package io.ashlar.metadata.volumes;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.model.VolumePriority;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.SortedMap;
 
@@ -21,7 +21,8 @@ public record QosSettings(
         SortedMap<Integer, QosLimits> pools,
         SortedMap<VolumeId, QosLimits> volumes,
         SortedMap<Integer, Long> latencyTargets,
-        SortedMap<VolumeId, VolumePriority> priorities) implements QosSettingsBuilder.With {
+        SortedMap<VolumeId, VolumePriority> priorities)
+        implements QosSettingsBuilder.With {
     /** Nothing is limited. */
     public static final QosSettings EMPTY =
             new QosSettings(Collections.emptySortedMap(), Collections.emptySortedMap());
@@ -62,7 +63,8 @@ public record QosSettings(
     }
 
     public QosSettings with(VolumeId volume, VolumePriority priority) {
-        return withPriorities(with(priorities, volume, priority, priority.equals(VolumePriority.DEFAULT)));
+        return withPriorities(
+                with(priorities, volume, priority, priority.equals(VolumePriority.DEFAULT)));
     }
 
     private static <K, V> SortedMap<K, V> with(

@@ -1,11 +1,11 @@
 package io.ashlar.metadata.volumes;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.metadata.model.SortedMaps;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -38,7 +38,8 @@ public record VolumeLayers(
         long since,
         List<LayerSpan> below,
         SortedMap<Long, SnapshotRecord> snapshots,
-        SortedMap<Long, CopyPointRecord> copyPoints) implements VolumeLayersBuilder.With {
+        SortedMap<Long, CopyPointRecord> copyPoints)
+        implements VolumeLayersBuilder.With {
     /** The layers of a new volume. */
     public static final VolumeLayers FIRST =
             new VolumeLayers(

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.volumes;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.PgId;
@@ -12,6 +11,7 @@ import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.projects.Projects;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -59,7 +59,8 @@ public record VolumeRecord(
         int anyHostLun,
         ReservationTable reservations,
         VolumeTraits traits,
-        Optional<Sealed> key) implements VolumeRecordBuilder.With {
+        Optional<Sealed> key)
+        implements VolumeRecordBuilder.With {
 
     /** The placement group of a chunk: consecutive chunks fall on consecutive groups. */
     public PgId placementGroup(long chunk, Pool pool) {
@@ -90,7 +91,12 @@ public record VolumeRecord(
 
     /** The same volume with another owner, at the next access epoch. */
     public VolumeRecord ownedBy(ProcessId newOwner, boolean handedOver, long index) {
-        return with().owner(newOwner).accessEpoch(accessEpoch + 1).ownerIndex(index).former(owner).isHandedOver(handedOver).build();
+        return with().owner(newOwner)
+                .accessEpoch(accessEpoch + 1)
+                .ownerIndex(index)
+                .former(owner)
+                .isHandedOver(handedOver)
+                .build();
     }
 
     /**
@@ -100,7 +106,12 @@ public record VolumeRecord(
      * @param first the oldest of its layers there
      */
     public VolumeRecord movedTo(int newPool, int newBase, long first, long index) {
-        return ownedBy(owner, false, index).with().pool(newPool).base(newBase).layers(layers.moved(first)).build();
+        return ownedBy(owner, false, index)
+                .with()
+                .pool(newPool)
+                .base(newBase)
+                .layers(layers.moved(first))
+                .build();
     }
 
     /** The same volume after a recovery: its owner is gone, and has handed nothing over. */
@@ -163,7 +174,6 @@ public record VolumeRecord(
     public VolumeRecord with(VolumeLayers newLayers) {
         return withLayers(newLayers);
     }
-
 
     /** A volume as its project sees it. */
     public VolumeRecord withLocalNames() {

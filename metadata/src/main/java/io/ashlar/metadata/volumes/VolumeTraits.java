@@ -22,7 +22,8 @@ public record VolumeTraits(
         Optional<Trashed> trashed,
         Durability durability,
         Optional<UUID> origin,
-        boolean isDeleted) implements VolumeTraitsBuilder.With {
+        boolean isDeleted)
+        implements VolumeTraitsBuilder.With {
     public static final VolumeTraits NONE =
             new VolumeTraits(Collections.emptySortedMap(), Optional.empty(), Durability.SYNC);
 
@@ -71,8 +72,6 @@ public record VolumeTraits(
         this(labels, trashed, durability, Optional.empty(), false);
     }
 
-    
-
     public VolumeTraits with(Optional<Trashed> now) {
         return withTrashed(now);
     }
@@ -80,8 +79,6 @@ public record VolumeTraits(
     public VolumeTraits with(Durability promised) {
         return withDurability(promised);
     }
-
-    
 
     public VolumeTraits deleted() {
         return withIsDeleted(true);

@@ -13,7 +13,7 @@ import java.util.UUID;
  *
  * <pre>
  * count, 4 bytes; then for each command:
- *   client, 16 bytes; sequence, 8; settledBelow, 8; viewIndex, 8; command, as in CommandCodec
+ *   client, 16 bytes; sequence, 8; settledBelow, 8; viewIndex, 8; command, as in CommandFormat
  * </pre>
  */
 public final class EntryCodec {
@@ -79,7 +79,7 @@ public final class EntryCodec {
         out.writeLong(envelope.sequence())
                 .writeLong(envelope.settledBelow())
                 .writeLong(envelope.viewIndex());
-        CommandCodec.write(out, envelope.command());
+        CommandFormat.write(out, envelope.command());
     }
 
     private static Envelope readEnvelope(ByteBuf in) {
@@ -93,6 +93,6 @@ public final class EntryCodec {
                 sequence,
                 settledBelow,
                 viewIndex);
-        return new Envelope(client, sequence, settledBelow, viewIndex, CommandCodec.read(in));
+        return new Envelope(client, sequence, settledBelow, viewIndex, CommandFormat.read(in));
     }
 }

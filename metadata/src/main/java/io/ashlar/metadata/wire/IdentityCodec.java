@@ -2,7 +2,7 @@ package io.ashlar.metadata.wire;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.data.Wire;
-import io.ashlar.metadata.wire.frozen.Fields;
+import io.ashlar.metadata.wire.legacy.Fields;
 import io.netty.buffer.ByteBuf;
 import java.util.UUID;
 

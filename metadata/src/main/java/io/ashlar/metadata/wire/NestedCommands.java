@@ -19,20 +19,20 @@ final class NestedCommands {
     static ByteString write(Command command) {
         ByteBuf out = Unpooled.buffer();
         try {
-            CommandCodec.write(out, command);
+            CommandFormat.write(out, command);
             return ByteString.copyFrom(ByteBufUtil.getBytes(out));
         } finally {
             out.release();
         }
     }
 
-    static Command read(ByteString bytes) {
+    private static Command read(ByteString bytes) {
         int depth = DEPTH.orElse(0) + 1;
         if (depth > DEPTH_MAX) {
             throw new WireFormatException("commands are nested too deeply");
         }
         ByteBuf in = Unpooled.wrappedBuffer(bytes.toByteArray());
-        Command command = ScopedValue.where(DEPTH, depth).call(() -> CommandCodec.read(in));
+        Command command = ScopedValue.where(DEPTH, depth).call(() -> CommandFormat.read(in));
         if (in.isReadable()) {
             throw new WireFormatException("bytes after a nested command");
         }

@@ -5,9 +5,18 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
-import io.ashlar.metadata.wire.frozen.Fields;
+import io.ashlar.metadata.wire.legacy.Fields;
 import io.netty.buffer.ByteBuf;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * A protobuf message within a {@link Frame}: its length, 4 bytes, and the message. The bytes are
@@ -49,5 +58,47 @@ final class ProtoFields {
             }
             message.getAllFields().values().forEach(ProtoFields::refuseUnknownFields);
         }
+    }
+
+    // The generated ProtoMapper calls the methods below. All collections are unmodifiable.
+
+    static <M, E> List<E> list(Collection<M> messages, Function<M, E> element) {
+        return messages.stream().map(element).toList();
+    }
+
+    static <M, E extends Comparable<E>> SortedSet<E> sortedSet(
+            List<M> messages, Function<M, E> element) {
+        return Collections.unmodifiableSortedSet(new TreeSet<>(list(messages, element)));
+    }
+
+    static <M, K extends Comparable<K>, V> SortedMap<K, V> sortedMap(
+            List<M> messages, Function<M, K> key, Function<M, V> value) {
+        SortedMap<K, V> map = new TreeMap<>();
+        messages.forEach(each -> map.put(key.apply(each), value.apply(each)));
+        return Collections.unmodifiableSortedMap(map);
+    }
+
+    /** Each value is made from all messages with its key. */
+    static <M, K extends Comparable<K>, V> SortedMap<K, V> grouped(
+            List<M> messages, Function<M, K> key, Function<List<M>, V> value) {
+        var groups = List.copyOf(messages.stream().collect(Collectors.groupingBy(key)).entrySet());
+        return sortedMap(groups, Map.Entry::getKey, group -> value.apply(group.getValue()));
+    }
+
+    static <E extends Enum<E>> E constant(E[] constants, int ordinal) {
+        if (ordinal < 0 || ordinal >= constants.length) {
+            throw new WireFormatException(
+                    "an unknown " + constants.getClass().getComponentType().getSimpleName());
+        }
+        return constants[ordinal];
+    }
+
+    static WireFormatException noCase(Message message) {
+        return new WireFormatException(
+                "a " + message.getDescriptorForType().getName() + " without a kind");
+    }
+
+    static IllegalArgumentException noEncoding(Object value) {
+        return new IllegalArgumentException("no encoding for " + value.getClass());
     }
 }

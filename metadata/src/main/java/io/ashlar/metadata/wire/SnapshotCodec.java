@@ -6,7 +6,9 @@ import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.wire.SessionImage.Session;
-import io.ashlar.metadata.wire.frozen.OutcomeCodec;
+import io.ashlar.metadata.wire.legacy.ControlStateCodec;
+import io.ashlar.metadata.wire.legacy.OutcomeCodec;
+import io.ashlar.metadata.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -18,7 +20,7 @@ import java.util.UUID;
  * A snapshot of all that the state machine knows.
  *
  * <pre>
- * control state, as in ControlStateCodec
+ * control state, as in ControlStateCodec; since version 26, a StateSection as in ProtoFields
  * forgottenIndex, 8 bytes; sessions, 4; then for each:
  *   client, 16; lastIndex, 8; settledBelow, 8; results, 4; then for each:
  *     sequence, 8; outcome, as in OutcomeCodec
@@ -64,7 +66,7 @@ public final class SnapshotCodec {
                 out,
                 snapshot.state().versions().formats().state(),
                 body -> {
-                    ControlStateCodec.write(body, snapshot.state());
+                    writeState(body, snapshot.state());
                     writeSessions(body, snapshot.sessions());
                 });
     }
@@ -92,9 +94,21 @@ public final class SnapshotCodec {
      */
     public static Snapshot read(ByteBuf in) {
         return FRAME.read(
-                in,
-                (body, version) ->
-                        new Snapshot(ControlStateCodec.read(body, version), readSessions(body)));
+                in, (body, version) -> new Snapshot(readState(body, version), readSessions(body)));
+    }
+
+    private static void writeState(ByteBuf out, ControlState state) {
+        ControlStateCodec.write(out, state);
+        if (state.versions().formats().state() >= ControlStateCodec.VERSION_WITH_PROTOBUF) {
+            ProtoFields.write(out, ProtoMapper.writeState(StateSection.of(state)));
+        }
+    }
+
+    private static ControlState readState(ByteBuf in, int version) {
+        ControlState state = ControlStateCodec.read(in, version);
+        return version >= ControlStateCodec.VERSION_WITH_PROTOBUF
+                ? ProtoMapper.readState(ProtoFields.read(in, Proto.State.parser())).addTo(state)
+                : state;
     }
 
     private static void writeSessions(ByteBuf out, SessionImage image) {

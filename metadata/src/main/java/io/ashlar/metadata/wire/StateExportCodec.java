@@ -7,7 +7,7 @@ import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateExport;
 import io.ashlar.metadata.state.Survey;
-import io.ashlar.metadata.wire.frozen.Fields;
+import io.ashlar.metadata.wire.legacy.Fields;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;

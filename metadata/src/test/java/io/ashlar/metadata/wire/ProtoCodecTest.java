@@ -277,8 +277,10 @@ class ProtoCodecTest {
                             1,
                             BackupStatus.begin(BackupSamples.SERIES, 2)
                                     .with(next ->
-                                            next.ledger(next.ledger().withExtra(
-                                                            new TreeSet<>(List.of(3L)))))),
+                                            next.ledger(
+                                                    next.ledger()
+                                                            .withExtra(
+                                                                    new TreeSet<>(List.of(3L)))))),
                     new ClusterCommand.ReportDivergence(new NodeId(2)),
                     new ClusterCommand.SetFailover(FailoverMode.FAST),
                     new ClusterCommand.DemotePrimary(
@@ -312,7 +314,7 @@ class ProtoCodecTest {
 
     private static ByteBuf encoded(Command command) {
         ByteBuf out = Unpooled.buffer();
-        CommandCodec.write(out, command);
+        CommandFormat.write(out, command);
         return out;
     }
 
@@ -324,21 +326,21 @@ class ProtoCodecTest {
         }
         assertThat(lines).isEqualTo(Files.readAllLines(GOLDEN));
         for (Command command : SAMPLES) {
-            assertThat(CommandCodec.read(encoded(command))).isEqualTo(command);
+            assertThat(CommandFormat.read(encoded(command))).isEqualTo(command);
         }
     }
 
     @Test
     void everyKindOfCommandHasASample() {
         assertThat(SAMPLES)
-                .flatMap(sample -> ProtoCommandCodec.toMessage(sample).getAllFields().keySet())
+                .flatMap(sample -> CommandFormat.toMessage(sample).getAllFields().keySet())
                 .containsAll(Proto.Command.getDescriptor().getFields());
     }
 
     @Test
     void everyFieldOfTheStateIsInTheGoldenSnapshot() {
         var state = SnapshotHistory.ofVersion(SnapshotHistory.NEWEST).state();
-        assertThat(ProtoStateCodec.toMessage(state).getAllFields().keySet())
+        assertThat(ProtoMapper.writeState(StateSection.of(state)).getAllFields().keySet())
                 .containsAll(Proto.State.getDescriptor().getFields());
     }
 
@@ -383,7 +385,7 @@ class ProtoCodecTest {
                 ByteBuf bad = good.copy().setByte(bit / 8, good.getByte(bit / 8) ^ (1 << bit % 8));
                 Command decoded;
                 try {
-                    decoded = CommandCodec.read(bad);
+                    decoded = CommandFormat.read(bad);
                 } catch (WireFormatException | IllegalArgumentException refused) {
                     continue; // Frame reports both as a WireFormatException.
                 }

@@ -374,8 +374,7 @@ public enum ControlFlaw {
                 VolumeRecord after = result.state().volumes().get(shrink.volume());
                 if (before != null && after != null) {
                     VolumeLayers layers = after.layers();
-                    VolumeLayers whole =
-                            layers.withBelow(before.layers().layers(before.id()));
+                    VolumeLayers whole = layers.withBelow(before.layers().layers(before.id()));
                     return new Result(
                             result.state().withVolume(after.with(whole)), result.outcome());
                 }
@@ -410,10 +409,7 @@ public enum ControlFlaw {
                 NodeRecord record = state.nodes().get(member.node());
                 boolean leads = member.node().equals(change.proposer().node());
                 if (record != null && leads == ofLeader) {
-                    changed =
-                            with(
-                                    changed,
-                                    member.withBootId(record.bootId()));
+                    changed = with(changed, member.withBootId(record.bootId()));
                 }
             }
             premises = state.withGroup(changed);

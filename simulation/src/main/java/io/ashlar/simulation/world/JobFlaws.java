@@ -16,9 +16,7 @@ final class JobFlaws {
 
     /** The state with this job running. */
     static ControlState running(ControlState state, JobRecord job) {
-        return with(
-                state,
-                job.with().state(JobRecord.State.RUNNING).ended(null).build());
+        return with(state, job.with().state(JobRecord.State.RUNNING).ended(null).build());
     }
 
     /** Counts one more group as done, without removing one from the remaining set. */
@@ -39,10 +37,7 @@ final class JobFlaws {
                             : null;
             if (volume != null && job.isOpen()) {
                 JobKind.MovePool move = (JobKind.MovePool) job.kind();
-                held =
-                        with(
-                                held,
-                                job.withKind(move.withHeld(volume.accessEpoch())));
+                held = with(held, job.withKind(move.withHeld(volume.accessEpoch())));
             }
         }
         return held;

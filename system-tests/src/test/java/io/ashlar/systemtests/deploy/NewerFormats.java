@@ -77,7 +77,7 @@ final class NewerFormats {
     private static final Source COMMAND_CODEC =
             new Source(
                     "metadata",
-                    "wire/CommandCodec",
+                    "wire/legacy/CommandCodec",
                     new Edit(
                             "writeByte(CREATE_HOST_GROUP)",
                             "writeByte(%s ? 250 : CREATE_HOST_GROUP)".formatted(IS_NEW_GROUP)),

@@ -6,7 +6,6 @@ import io.ashlar.api.Schemas;
 import io.ashlar.control.backups.PolicyStatuses;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.metadata.backups.BackupRun;
-import io.ashlar.metadata.backups.BackupStatus;
 import io.ashlar.metadata.backups.BackupStatusBuilder;
 import java.nio.file.Path;
 import java.util.List;

@@ -235,9 +235,7 @@ final class GroupRules {
                             .formatted(group.id(), proposer, device));
         }
         TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
-        members.put(
-                member.node(),
-                member.withDevice(device));
+        members.put(member.node(), member.withDevice(device));
         return step.applied(step.state().withGroup(next(step, group, members)));
     }
 
@@ -368,7 +366,13 @@ final class GroupRules {
     /** A new primary, whose term begins with this epoch. */
     private static PgConfig led(
             Step step, PgConfig group, NodeId primary, SortedMap<NodeId, Member> members) {
-        return group.with().epoch(group.epoch() + 1).primaryEpoch(group.epoch() + 1).primary(primary).members(members).index(step.index()).build();
+        return group.with()
+                .epoch(group.epoch() + 1)
+                .primaryEpoch(group.epoch() + 1)
+                .primary(primary)
+                .members(members)
+                .index(step.index())
+                .build();
     }
 
     private static Result notPrimary(Step step, PgConfig group, ProcessId proposer) {

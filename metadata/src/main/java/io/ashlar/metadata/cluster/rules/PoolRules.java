@@ -116,7 +116,11 @@ final class PoolRules {
                 NodeRecord record = node(state, node);
                 members.put(
                         node,
-                        new Member(node, record.incarnation(), record.bootId(), devices.leastUsed(layout.forReplicas(record))));
+                        new Member(
+                                node,
+                                record.incarnation(),
+                                record.bootId(),
+                                devices.leastUsed(layout.forReplicas(record))));
             }
             groups.add(
                     new PgConfig(
@@ -229,9 +233,14 @@ final class PoolRules {
         // The configuration is as it was: its epoch and index stay.
         return step.applied(
                 state.withGroup(
-                        group.with().preferred(command.wanted().primary()).targets(targets).targetsIndex(targets.equals(group.targets())
-                                        ? group.targetsIndex()
-                                        : step.index()).build()));
+                        group.with()
+                                .preferred(command.wanted().primary())
+                                .targets(targets)
+                                .targetsIndex(
+                                        targets.equals(group.targets())
+                                                ? group.targetsIndex()
+                                                : step.index())
+                                .build()));
     }
 
     /**

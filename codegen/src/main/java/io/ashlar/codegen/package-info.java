@@ -1,0 +1,8 @@
+/**
+ * Annotation processors that derive codecs from records. They run in the compiler, and are not part
+ * of the product. Start at {@link io.ashlar.codegen.ProtoMapping}.
+ */
+@NullMarked
+package io.ashlar.codegen;
+
+import org.jspecify.annotations.NullMarked;

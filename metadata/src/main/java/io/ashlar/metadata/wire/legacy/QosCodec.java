@@ -1,0 +1,63 @@
+package io.ashlar.metadata.wire.legacy;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.model.QosLimits;
+import io.ashlar.metadata.volumes.QosSettings;
+import io.netty.buffer.ByteBuf;
+import java.util.Collections;
+import java.util.TreeMap;
+
+/**
+ * Limits within a snapshot, and within a command.
+ *
+ * <pre>
+ * pools, 4; then for each: id, 4; limits
+ * volumes, 4; then for each: id, 8; limits
+ * limits: commands per second, 8; bytes per second, 8; burst in seconds, 8
+ * </pre>
+ */
+public final class QosCodec {
+    private static final int LIMITS_BYTES = 24;
+
+    private QosCodec() {}
+
+    public static void write(ByteBuf out, QosSettings settings) {
+        out.writeInt(settings.pools().size());
+        settings.pools().forEach((pool, limits) -> writeLimits(out.writeInt(pool), limits));
+        out.writeInt(settings.volumes().size());
+        settings.volumes()
+                .forEach((volume, limits) -> writeLimits(out.writeLong(volume.value()), limits));
+    }
+
+    public static QosSettings read(ByteBuf in) {
+        TreeMap<Integer, QosLimits> pools = new TreeMap<>();
+        for (int i = Fields.readStateCount(in, 4 + LIMITS_BYTES); i > 0; i--) {
+            int pool = Wire.readInt(in);
+            if (pools.put(pool, readLimits(in)) != null) {
+                throw new WireFormatException("limits of pool " + pool + " are there twice");
+            }
+        }
+        TreeMap<VolumeId, QosLimits> volumes = new TreeMap<>();
+        for (int i = Fields.readStateCount(in, 8 + LIMITS_BYTES); i > 0; i--) {
+            VolumeId volume = Fields.readVolume(in);
+            if (volumes.put(volume, readLimits(in)) != null) {
+                throw new WireFormatException("limits of " + volume + " are there twice");
+            }
+        }
+        return new QosSettings(
+                Collections.unmodifiableSortedMap(pools),
+                Collections.unmodifiableSortedMap(volumes));
+    }
+
+    public static void writeLimits(ByteBuf out, QosLimits limits) {
+        out.writeLong(limits.iops())
+                .writeLong(limits.bytesPerSecond())
+                .writeLong(limits.burstSeconds());
+    }
+
+    public static QosLimits readLimits(ByteBuf in) {
+        return new QosLimits(Wire.readLong(in), Wire.readLong(in), Wire.readLong(in));
+    }
+}

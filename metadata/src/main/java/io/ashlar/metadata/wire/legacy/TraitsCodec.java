@@ -1,0 +1,212 @@
+package io.ashlar.metadata.wire.legacy;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.data.Wire;
+import io.ashlar.common.data.WireFormatException;
+import io.ashlar.metadata.model.Limits;
+import io.ashlar.metadata.volumes.Durability;
+import io.ashlar.metadata.volumes.VolumeCommand.AgeTrash;
+import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.metadata.volumes.VolumeTraits;
+import io.ashlar.metadata.volumes.VolumeTraits.Trashed;
+import io.netty.buffer.ByteBuf;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Labels and the trash, within commands and snapshots.
+ *
+ * <pre>
+ * volumes that have any, 4; then for each:
+ *   volume, 8; labels, 4, and each: key, value, texts; in the trash, 1; if so: millis, 8; LUN, 4;
+ *   time left in milliseconds, 8; hosts that it was mapped to, 4, and each: name,
+ *   text; LUN, 4; the same of host groups
+ * </pre>
+ */
+public final class TraitsCodec {
+    private static final int TRAITS_BYTES_MIN = 13;
+    private static final int LABEL_BYTES_MIN = 4;
+    private static final int KEY_BYTES_MIN = 2;
+
+    /** Above what commands allow, so that too many are rejected with a message. */
+    private static final int LABELS_MAX = 16 * Limits.LABELS_PER_VOLUME_MAX;
+
+    private static final int MAPPING_BYTES_MIN = 6;
+    private static final int AGED_BYTES = 4 * Long.BYTES;
+
+    private static final long TRASH_MILLIS_MAX = Long.MAX_VALUE / 1_000_000;
+
+    private TraitsCodec() {}
+
+    public static void writeTrash(ByteBuf out, Duration time) {
+        out.writeLong(time.toMillis());
+    }
+
+    public static Duration readTrash(ByteBuf in) {
+        return Duration.ofMillis(readTrashMillis(in));
+    }
+
+    private static long readTrashMillis(ByteBuf in) {
+        long millis = Wire.readLong(in);
+        if (millis < 0 || millis > TRASH_MILLIS_MAX) {
+            throw new WireFormatException("a trash of " + millis + " ms");
+        }
+        return millis;
+    }
+
+    /** Their count 4; of each: volume, expected millis, expected and new time left, 8 each. */
+    public static void writeAged(ByteBuf out, List<AgeTrash.Part> parts) {
+        out.writeInt(parts.size());
+        for (AgeTrash.Part part : parts) {
+            out.writeLong(part.volume().value())
+                    .writeLong(part.expectedMillis())
+                    .writeLong(part.expectedLeftMillis())
+                    .writeLong(part.leftMillis());
+        }
+    }
+
+    public static List<AgeTrash.Part> readAged(ByteBuf in) {
+        List<AgeTrash.Part> parts = new ArrayList<>();
+        for (int i = Wire.readCount(in, AgeTrash.VOLUMES_MAX, AGED_BYTES); i > 0; i--) {
+            parts.add(
+                    new AgeTrash.Part(
+                            Fields.readVolume(in),
+                            Wire.readLong(in),
+                            readTrashMillis(in),
+                            readTrashMillis(in)));
+        }
+        return parts;
+    }
+
+    public static void writeLabels(ByteBuf out, SortedMap<String, String> labels) {
+        out.writeInt(labels.size());
+        labels.forEach((key, value) -> {
+            Fields.writeText(out, key);
+            Fields.writeText(out, value);
+        });
+    }
+
+    public static SortedMap<String, String> readLabels(ByteBuf in) {
+        TreeMap<String, String> labels = new TreeMap<>();
+        for (int i = Wire.readCount(in, LABELS_MAX, LABEL_BYTES_MIN); i > 0; i--) {
+            String key = Fields.readText(in);
+            if (labels.put(key, Fields.readText(in)) != null) {
+                throw new WireFormatException("label " + key + " is there twice");
+            }
+        }
+        return labels;
+    }
+
+    public static void writeKeys(ByteBuf out, SortedSet<String> keys) {
+        out.writeInt(keys.size());
+        keys.forEach(key -> Fields.writeText(out, key));
+    }
+
+    public static SortedSet<String> readKeys(ByteBuf in) {
+        TreeSet<String> keys = new TreeSet<>();
+        for (int i = Wire.readCount(in, LABELS_MAX, KEY_BYTES_MIN); i > 0; i--) {
+            Fields.addNew(keys, Fields.readText(in));
+        }
+        return keys;
+    }
+
+    /** Volumes whose durability is replicated: their count 4, and each 8. */
+    public static void writeReplicated(ByteBuf out, Collection<VolumeRecord> volumes) {
+        List<VolumeRecord> some =
+                volumes.stream()
+                        .filter(v -> v.traits().durability() == Durability.REPLICATED)
+                        .toList();
+        out.writeInt(some.size());
+        some.forEach(volume -> out.writeLong(volume.id().value()));
+    }
+
+    public static void readReplicated(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
+        for (int i = Fields.readStateCount(in, Long.BYTES); i > 0; i--) {
+            VolumeId id = Fields.readVolume(in);
+            VolumeRecord volume = volumes.get(id);
+            if (volume == null || volume.traits().durability() == Durability.REPLICATED) {
+                throw new WireFormatException("durability of " + id + ", which is not there");
+            }
+            volumes.put(id, volume.with(volume.traits().with(Durability.REPLICATED)));
+        }
+    }
+
+    private static boolean isPlain(VolumeTraits traits) {
+        return traits.labels().isEmpty() && traits.trashed().isEmpty();
+    }
+
+    public static void write(ByteBuf out, Collection<VolumeRecord> volumes) {
+        List<VolumeRecord> some = volumes.stream().filter(v -> !isPlain(v.traits())).toList();
+        out.writeInt(some.size());
+        for (VolumeRecord volume : some) {
+            out.writeLong(volume.id().value());
+            writeLabels(out, volume.traits().labels());
+            Optional<Trashed> trashed = volume.traits().trashed();
+            out.writeBoolean(trashed.isPresent());
+            trashed.ifPresent(t -> writeTrashed(out, t));
+        }
+    }
+
+    private static void writeTrashed(ByteBuf out, Trashed trashed) {
+        out.writeLong(trashed.millis())
+                .writeInt(trashed.anyHostLun())
+                .writeLong(trashed.leftMillis());
+        writeMappings(out, trashed.hosts());
+        writeMappings(out, trashed.groups());
+    }
+
+    private static void writeMappings(ByteBuf out, SortedMap<String, Integer> luns) {
+        out.writeInt(luns.size());
+        luns.forEach((name, lun) -> {
+            Fields.writeText(out, name);
+            out.writeInt(lun);
+        });
+    }
+
+    private static SortedMap<String, Integer> readMappings(ByteBuf in) {
+        TreeMap<String, Integer> luns = new TreeMap<>();
+        for (int i = Fields.readStateCount(in, MAPPING_BYTES_MIN); i > 0; i--) {
+            String name = Fields.readText(in);
+            if (luns.put(name, Wire.readInt(in)) != null) {
+                throw new WireFormatException("a mapping to " + name + " is there twice");
+            }
+        }
+        return luns;
+    }
+
+    /** Adds the traits to {@code volumes}. */
+    public static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
+        for (int i = Fields.readStateCount(in, TRAITS_BYTES_MIN); i > 0; i--) {
+            VolumeId id = Fields.readVolume(in);
+            VolumeRecord volume = volumes.get(id);
+            VolumeTraits traits =
+                    new VolumeTraits(
+                            readLabels(in),
+                            Wire.readBoolean(in) ? Optional.of(readTrashed(in)) : Optional.empty(),
+                            Durability.SYNC);
+            if (volume == null
+                    || !volume.traits().equals(VolumeTraits.NONE)
+                    || traits.equals(VolumeTraits.NONE)) {
+                throw new WireFormatException("traits of " + id + ", which is not there");
+            }
+            volumes.put(id, volume.with(traits));
+        }
+    }
+
+    private static Trashed readTrashed(ByteBuf in) {
+        return new Trashed(
+                Wire.readLong(in),
+                Wire.readInt(in),
+                readTrashMillis(in),
+                readMappings(in),
+                readMappings(in));
+    }
+}
