@@ -1,11 +1,11 @@
 package io.ashlar.benchmarks;
 
-import io.ashlar.chunkstore.queue.Request;
 import io.ashlar.chunkstore.queue.RequestQueue;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.queue.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -175,7 +175,7 @@ final class HddModel {
                 () -> {
                     if (--left[0] == 0) {
                         isWriting = false;
-                        queue.onWritten(now);
+                        queue.onWritten(now, true);
                         items.forEach(this::answer);
                     }
                 };

@@ -1,6 +1,5 @@
 package io.ashlar.common;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
@@ -21,24 +20,23 @@ public final class BootTimeClock implements Clock {
                             FunctionDescriptor.of(
                                     ValueLayout.JAVA_INT,
                                     ValueLayout.JAVA_INT,
-                                    ValueLayout.ADDRESS));
-
-    /** One timespec per thread; the segments live as long as their threads. */
-    private final ThreadLocal<MemorySegment> timespec =
-            ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(16, 8));
+                                    ValueLayout.ADDRESS),
+                            Linker.Option.critical(true));
 
     @Override
     public long nanos() {
-        MemorySegment segment = timespec.get();
+        long[] timespec = new long[2];
         try {
-            int status = (int) CLOCK_GETTIME.invokeExact(CLOCK_BOOTTIME, segment);
+            int status =
+                    (int)
+                            CLOCK_GETTIME.invokeExact(
+                                    CLOCK_BOOTTIME, MemorySegment.ofArray(timespec));
             Check.invariant(status == 0, "clock_gettime failed");
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
             throw new AssertionError(e);
         }
-        return segment.get(ValueLayout.JAVA_LONG, 0) * 1_000_000_000L
-                + segment.get(ValueLayout.JAVA_LONG, 8);
+        return timespec[0] * 1_000_000_000L + timespec[1];
     }
 }

@@ -28,18 +28,18 @@ public final class Check {
      */
     public static void invariant(boolean holds, String format, @Nullable Object... arguments) {
         if (!holds) {
-            String message = String.format(Locale.ROOT, format, arguments);
-            InvariantViolation violation = new InvariantViolation(message);
-            if (haltOnViolation) {
-                LOG.error(
-                        LogMarkers.LAST_MESSAGE,
-                        "invariant broken, halting: {}",
-                        message,
-                        violation);
-                Runtime.getRuntime().halt(70);
-            }
-            throw violation;
+            throw violation(String.format(Locale.ROOT, format, arguments));
         }
+    }
+
+    /** Separate, so that the JIT compiler inlines every check and allocates no arguments. */
+    private static InvariantViolation violation(String message) {
+        InvariantViolation violation = new InvariantViolation(message);
+        if (haltOnViolation) {
+            LOG.error(LogMarkers.LAST_MESSAGE, "invariant broken, halting: {}", message, violation);
+            Runtime.getRuntime().halt(70);
+        }
+        return violation;
     }
 
     /** Throws {@link IllegalArgumentException} unless the condition holds. */

@@ -31,6 +31,14 @@ public interface Shard extends Executor {
         }
     }
 
+    /**
+     * Runs {@code task} after the queued tasks and those that they cause, so that their output can
+     * share one system call. It never waits for input or a timer. Called on this shard.
+     */
+    default void afterBurst(Runnable task) {
+        execute(task);
+    }
+
     /** Cancels a scheduled task. */
     interface Cancellable {
         void cancel();

@@ -1,6 +1,10 @@
 package io.ashlar.chunkstore.queue;
 
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.queue.Request;
+import io.ashlar.common.queue.WaitingRequests;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A disk's I/O scheduler. It never blocks, takes the time as a parameter, and is not thread-safe.
@@ -9,6 +13,10 @@ import java.util.List;
  * one commit. A placement group's writes stay in order, and others may be reordered: a commit is
  * fsynced with all earlier ones, and is atomic for readers. Reads are not ordered among themselves
  * or against writes; a caller that must see a write waits for its completion.
+ *
+ * <p>The disk is <em>shared</em> while several volumes write and one of them writes little at a
+ * time. Commits are then bounded by the {@link CommitLimit}, and the writes of volumes with short
+ * queues get a commit of their own between two large ones.
  *
  * <p>With the deadline policy, reads have priority. Writes are held while there are reads, which
  * reduces seeks and enlarges commits. Once the write deadline passes, writes get the disk, and
@@ -21,7 +29,10 @@ public final class RequestQueue<R extends Request, W extends Request> {
     /** The limits of one commit. A larger batch is committed alone. */
     private static final int COMMIT_WRITES_MAX = 1024;
 
-    private static final long COMMIT_BYTES_MAX = 4L << 20;
+    /** The largest small write, and the most that a volume with a short queue has in it. */
+    private static final long SMALL_BYTES_MAX = 64 << 10;
+
+    private static final long SHARED_NANOS = 1_000_000_000L;
 
     /** The maximum size of a merged read. */
     private static final long READ_BYTES_MAX = 256 << 10;
@@ -31,6 +42,21 @@ public final class RequestQueue<R extends Request, W extends Request> {
     private final long writeHeldNanosMax;
     private final WaitingRequests<R> reads = new WaitingRequests<>(false);
     private final WaitingRequests<W> writes = new WaitingRequests<>(true);
+
+    private final CommitLimit limit = new CommitLimit();
+
+    private @Nullable VolumeId lastVolume;
+    private boolean wasLastSmall;
+    private boolean isShared;
+
+    /** When a write last showed that the disk is shared. */
+    private long sharedNanos;
+
+    /** The running commit, or else the last one. */
+    private long commitBytes;
+
+    private long commitNanos;
+    private boolean isCommitOfLightVolumes;
 
     /** The number of reads in flight. */
     private int reading;
@@ -74,6 +100,16 @@ public final class RequestQueue<R extends Request, W extends Request> {
             writesHeldSince = nowNanos;
         }
         writes.add(write);
+        VolumeId volume = write.volume();
+        if (volume != null) {
+            boolean isSmall = write.bytes() <= SMALL_BYTES_MAX;
+            if (lastVolume != null && (isSmall || wasLastSmall) && !volume.equals(lastVolume)) {
+                isShared = true;
+                sharedNanos = nowNanos;
+            }
+            lastVolume = volume;
+            wasLastSmall = isSmall;
+        }
     }
 
     /**
@@ -114,12 +150,40 @@ public final class RequestQueue<R extends Request, W extends Request> {
             isWritesTurn = true;
             writesTurnSince = nowNanos;
         }
-        writes.take(into, COMMIT_WRITES_MAX, COMMIT_BYTES_MAX);
+        takeCommit(into, nowNanos);
         return 0;
     }
 
-    /** Completes the writes from {@link #takeWrites}. */
-    public void onWritten(long nowNanos) {
+    private void takeCommit(List<W> into, long nowNanos) {
+        isShared &= nowNanos - sharedNanos < SHARED_NANOS;
+        long bytesMax = isShared ? limit.bytes() : CommitLimit.BYTES_MAX;
+        long queued = writes.bytes();
+        if (isShared && queued > bytesMax && !isCommitOfLightVolumes) {
+            writes.takeOfLightVolumes(
+                    into, SMALL_BYTES_MAX, COMMIT_WRITES_MAX, CommitLimit.BYTES_MAX);
+        }
+        isCommitOfLightVolumes = !into.isEmpty();
+        if (into.isEmpty()) {
+            writes.take(into, COMMIT_WRITES_MAX, bytesMax);
+        }
+        commitBytes = queued - writes.bytes();
+        commitNanos = nowNanos;
+    }
+
+    /** Whether small writes are waiting for large commits, which should then not overlap. */
+    public boolean isShared() {
+        return isShared;
+    }
+
+    /**
+     * Completes the writes from {@link #takeWrites}.
+     *
+     * @param wasFsynced whether their time includes an fsync
+     */
+    public void onWritten(long nowNanos, boolean wasFsynced) {
+        if (wasFsynced) {
+            limit.onCommit(commitBytes, nowNanos - commitNanos);
+        }
         isWritesTurn = false;
         writesHeldSince = nowNanos;
     }

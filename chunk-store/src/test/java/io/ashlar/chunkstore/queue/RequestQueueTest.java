@@ -7,6 +7,7 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.queue.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -133,7 +134,7 @@ class RequestQueueTest {
             if (isWriting && writerFree <= now) {
                 isWriting = false;
                 writeEnded = now;
-                queue.onWritten(now);
+                queue.onWritten(now, true);
             }
             for (int i = 0; i < READERS; i++) {
                 List<Item> taken = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.ashlar.volume.transport;
 
 import io.ashlar.common.Shard;
+import io.ashlar.common.net.Bursts;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -26,6 +27,11 @@ public record EventLoopShard(EventLoop loop) implements Shard {
                 throw e;
             }
         }
+    }
+
+    @Override
+    public void afterBurst(Runnable task) {
+        Bursts.runAfter(loop, task);
     }
 
     @Override

@@ -25,6 +25,9 @@ public final class FrontEndServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FrontEndServer.class);
     private static final int READ_BYTES = 128 * 1024;
 
+    /** The loop then serves its other sockets, so that a large writer's backlog delays no other. */
+    private static final int READS_PER_TURN = 2;
+
     private static final long CLOSE_MILLIS = 2_000;
 
     /** Creates the handler of an accepted connection. */
@@ -77,7 +80,8 @@ public final class FrontEndServer implements AutoCloseable {
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
                         .childOption(
                                 ChannelOption.RECVBUF_ALLOCATOR,
-                                new FixedRecvByteBufAllocator(READ_BYTES))
+                                new FixedRecvByteBufAllocator(READ_BYTES)
+                                        .maxMessagesPerRead(READS_PER_TURN))
                         .childHandler(
                                 new ChannelInitializer<Channel>() {
                                     @Override

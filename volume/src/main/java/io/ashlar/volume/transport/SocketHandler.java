@@ -2,6 +2,7 @@ package io.ashlar.volume.transport;
 
 import io.ashlar.common.Shard;
 import io.ashlar.common.data.Payload;
+import io.ashlar.common.net.Bursts;
 import io.ashlar.volume.memory.HostOutput;
 import io.ashlar.volume.memory.MemoryBudget;
 import io.netty.buffer.ByteBuf;
@@ -265,7 +266,7 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter impl
         }
         if (!isFlushScheduled) {
             isFlushScheduled = true;
-            channel.eventLoop().execute(flushTask);
+            Bursts.runAfter(channel.eventLoop(), flushTask);
         }
     }
 

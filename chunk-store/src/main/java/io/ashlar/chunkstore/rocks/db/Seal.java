@@ -20,9 +20,13 @@ public final class Seal {
         byte[] value = new byte[1 + contents.length + CRC_BYTES];
         value[0] = VERSION;
         System.arraycopy(contents, 0, value, 1, contents.length);
-        int body = value.length - CRC_BYTES;
-        ByteBuffer.wrap(value).putInt(body, crc(key, value, body));
+        close(key, ByteBuffer.wrap(value).position(value.length - CRC_BYTES));
         return value;
+    }
+
+    /** Appends the checksum to a heap buffer that has the version and the contents. */
+    public static void close(byte[] key, ByteBuffer value) {
+        value.putInt(crc(key, value.array(), value.position()));
     }
 
     /**

@@ -1,11 +1,14 @@
 package io.ashlar.chunkstore.rocks.index;
 
+import io.ashlar.chunkstore.rocks.db.Batch;
 import io.ashlar.chunkstore.rocks.db.Keys;
 import io.ashlar.chunkstore.rocks.db.Seal;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.Clock;
 import io.ashlar.common.PgId;
+import io.ashlar.common.VolumeId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -27,6 +30,7 @@ import org.rocksdb.RocksDBException;
  */
 public final class BlockIndex {
     private static final String WHAT = "places of blocks";
+    private static final long MIX = 0x9E3779B97F4A7C15L;
 
     /** A load that takes longer than this has probably read from the disk. */
     private static final long SLOW_LOAD_NANOS = 60_000;
@@ -34,26 +38,48 @@ public final class BlockIndex {
     /** The share of slow loads is a moving average over about this many. */
     private static final int LOADS_AVERAGED = 64;
 
-    /** Identifies a unit: 16 consecutive blocks of a chunk's layer. */
-    public record Key(PgId pg, ChunkId chunk, int unit) {
+    /**
+     * Identifies a unit: 16 consecutive blocks of a chunk's layer. It has no references, so that a
+     * lookup in a large cache reads one object, and a cached unit keeps no others alive.
+     */
+    public record Key(int pool, int group, long volume, long layer, long index, int unit) {
+        public Key(PgId pg, ChunkId chunk, int unit) {
+            this(pg.pool(), pg.index(), chunk.volume().value(), chunk.layer(), chunk.index(), unit);
+        }
+
+        public PgId pg() {
+            return new PgId(pool, group);
+        }
+
+        public ChunkId chunk() {
+            return new ChunkId(new VolumeId(volume), layer, index);
+        }
+
         public byte[] bytes() {
-            return Keys.block(pg, chunk, unit * Unit.BLOCKS);
+            return Keys.block(pg(), chunk(), unit * Unit.BLOCKS);
         }
 
         /** The generated hash code would collide for units of adjacent chunks. */
         @Override
         public int hashCode() {
-            return (chunk.hashCode() * 0x9E3779B9 + pg.hashCode()) * 0x85EBCA6B + unit;
+            long hash = ((volume * MIX + layer) * MIX + index) * MIX + group;
+            return Long.hashCode((hash * MIX + unit) * MIX);
         }
 
         @Override
         public boolean equals(Object other) {
             return other instanceof Key key
                     && unit == key.unit
-                    && chunk.equals(key.chunk)
-                    && pg.equals(key.pg);
+                    && index == key.index
+                    && layer == key.layer
+                    && volume == key.volume
+                    && group == key.group
+                    && pool == key.pool;
         }
     }
+
+    /** A unit that a commit changes. */
+    public record Change(Key key, Unit unit) {}
 
     private static final class Known {
         final Unit unit;
@@ -135,10 +161,12 @@ public final class BlockIndex {
     }
 
     /** Publishes a commit's units to readers. Returns the commit's number for {@link #onStored}. */
-    public long publish(Map<Key, Unit> changed) {
+    public long publish(List<Change> changed) {
         synchronized (known) {
             published++;
-            changed.forEach((key, unit) -> known.put(key, new Known(unit, published)));
+            for (Change change : changed) {
+                known.put(change.key, new Known(change.unit, published));
+            }
             return published;
         }
     }
@@ -146,7 +174,7 @@ public final class BlockIndex {
     /** Publishes the drop of a group. */
     public void publishDrop(PgId pg) {
         synchronized (known) {
-            known.keySet().removeIf(key -> key.pg.equals(pg));
+            known.keySet().removeIf(key -> key.pool == pg.pool() && key.group == pg.index());
             dropped = pg;
             evicted = ++published;
         }
@@ -240,8 +268,26 @@ public final class BlockIndex {
         double slow = slowLoadShare;
         slowLoadShare = slow + (sample - slow) / LOADS_AVERAGED;
         return value == null
-                ? packed.unindexed(key.pg, key.chunk, key.unit * Unit.BLOCKS)
+                ? packed.unindexed(key.pg(), key.chunk(), key.unit * Unit.BLOCKS)
                 : Unit.decode(Seal.open(WHAT, bytes, value));
+    }
+
+    /** Encodes units into batches, through buffers that it reuses. Not thread-safe. */
+    public static final class Encoder {
+        private final ByteBuffer key = ByteBuffer.allocate(Keys.BLOCK_BYTES);
+        private final ByteBuffer value = ByteBuffer.allocate(1 + Unit.BYTES_MAX + Seal.CRC_BYTES);
+
+        public void addTo(Batch batch, ColumnFamilyHandle family, Change change) {
+            Key of = change.key;
+            Keys.putBlock(key.clear(), of.pg(), of.chunk(), of.unit * Unit.BLOCKS).flip();
+            if (change.unit.isEmpty()) {
+                batch.delete(family, key);
+            } else {
+                change.unit.encode(value.clear().put(Seal.VERSION));
+                Seal.close(key.array(), value);
+                batch.put(family, key, value.flip());
+            }
+        }
     }
 
     /** Encodes a unit as the value for a key. */

@@ -26,8 +26,8 @@ public final class IndexBacklog {
     /** Beyond this the background thread is not keeping up, and the write thread applies. */
     private static final int BYTES_MAX = 8 * BATCH_BYTES;
 
-    /** Units of the backlog block evictions from the cache, so they must not stay for long. */
-    private static final long DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Larger batches are cheaper per key, but their units block evictions from the cache. */
+    private static final long DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final RocksStore store;
     private final BlockIndex index;

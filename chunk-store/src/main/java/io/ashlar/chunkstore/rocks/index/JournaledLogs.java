@@ -51,6 +51,12 @@ public final class JournaledLogs implements LogWriter {
     /** Guarded by itself. Never held during I/O, so that a load does not delay commits. */
     private final Map<PgId, Changes> changed = new HashMap<>();
 
+    /**
+     * The newest changes of all groups, guarded by {@link #changed}. Sorting many at a time saves
+     * each commit a cache miss per group.
+     */
+    private final ByteBuffer unsorted = ByteBuffer.allocate(64 << 10);
+
     /** Keeps changes from moving to RocksDB while a reader combines both. */
     private final ReentrantLock saving = new ReentrantLock();
 
@@ -94,24 +100,48 @@ public final class JournaledLogs implements LogWriter {
         return Keys.putGroup(batch.logData(1 + Keys.GROUP_BYTES + bytes).put(tag), pg);
     }
 
-    /** Applies the changes of a serialized batch that is in the journal, also during replay. */
+    /** Applies the changes of a serialized batch during replay. */
     public void apply(byte[] batch) {
+        synchronized (changed) {
+            sortUnsorted();
+            sort(Batch.logDataOf(batch));
+        }
+    }
+
+    /** Applies the changes of a batch that this process has just written to the journal. */
+    public void add(byte[] batch) {
         ByteBuffer in = Batch.logDataOf(batch);
         synchronized (changed) {
-            while (in.hasRemaining()) {
-                byte tag = in.get();
-                PgId pg = new PgId(in.getInt(), in.getInt());
-                Changes changes = changed.computeIfAbsent(pg, _ -> new Changes());
-                switch (tag) {
-                    case APPEND_TAG -> changes.log.add(in);
-                    case TRIM_TAG -> changes.log.trim(in.getLong());
-                    case COMMITTED_TAG -> {
-                        changes.hasCommitted = true;
-                        changes.committed = in.getLong();
-                    }
-                    case DROP_TAG -> changed.remove(pg);
-                    default -> throw new WireFormatException("log change with tag " + tag);
+            if (in.remaining() > unsorted.remaining()) {
+                sortUnsorted();
+            }
+            if (in.remaining() > unsorted.remaining()) {
+                sort(in);
+            } else {
+                unsorted.put(in);
+            }
+        }
+    }
+
+    private void sortUnsorted() {
+        sort(unsorted.flip());
+        unsorted.clear();
+    }
+
+    private void sort(ByteBuffer in) {
+        while (in.hasRemaining()) {
+            byte tag = in.get();
+            PgId pg = new PgId(in.getInt(), in.getInt());
+            Changes changes = changed.computeIfAbsent(pg, _ -> new Changes());
+            switch (tag) {
+                case APPEND_TAG -> changes.log.add(in);
+                case TRIM_TAG -> changes.log.trim(in.getLong());
+                case COMMITTED_TAG -> {
+                    changes.hasCommitted = true;
+                    changes.committed = in.getLong();
                 }
+                case DROP_TAG -> changed.remove(pg);
+                default -> throw new WireFormatException("log change with tag " + tag);
             }
         }
     }
@@ -127,6 +157,7 @@ public final class JournaledLogs implements LogWriter {
         try {
             Batch batch = new Batch();
             synchronized (changed) {
+                sortUnsorted();
                 changed.forEach((pg, changes) -> {
                     changes.log.addTo(batch, store.logFamily(), pg, number);
                     if (changes.hasCommitted) {
@@ -157,6 +188,7 @@ public final class JournaledLogs implements LogWriter {
             TreeSet<LogEntry> log = new TreeSet<>(GroupRecords.LOG_ORDER);
             log.addAll(stored.log());
             synchronized (changed) {
+                sortUnsorted();
                 Changes changes = changed.get(pg);
                 if (changes == null) {
                     return stored;
@@ -177,6 +209,7 @@ public final class JournaledLogs implements LogWriter {
             Set<PgId> groups = records.groupsWithState();
             Set<PgId> others = new HashSet<>(records.groupsWithLog());
             synchronized (changed) {
+                sortUnsorted();
                 changed.forEach((pg, changes) -> (changes.hasCommitted ? groups : others).add(pg));
             }
             for (PgId pg : others) {

@@ -22,6 +22,8 @@ import java.util.Arrays;
 public final class Unit {
     public static final int BLOCKS = 16;
 
+    static final int BYTES_MAX = 2 + 2 * Integer.BYTES * BLOCKS;
+
     /** The layer does not contain the block. */
     public static final int ABSENT = 0;
 
@@ -116,7 +118,14 @@ public final class Unit {
     }
 
     byte[] encode() {
-        ByteBuffer out = ByteBuffer.allocate(2 + 2 * Integer.BYTES * BLOCKS).position(2);
+        ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
+        encode(out);
+        return Arrays.copyOf(out.array(), out.position());
+    }
+
+    void encode(ByteBuffer out) {
+        int maskAt = out.position();
+        out.putShort((short) 0);
         int mask = 0;
         int expected = ABSENT;
         for (int block = 0; block < BLOCKS; block++) {
@@ -131,8 +140,7 @@ public final class Unit {
                 out.putInt(checksums[block]);
             }
         }
-        out.putShort(0, (short) mask);
-        return Arrays.copyOf(out.array(), out.position());
+        out.putShort(maskAt, (short) mask);
     }
 
     private static int following(int place) {

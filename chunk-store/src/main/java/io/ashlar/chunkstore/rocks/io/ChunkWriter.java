@@ -14,7 +14,9 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.Payload;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
@@ -36,7 +38,8 @@ public final class ChunkWriter {
     /** The units that this commit changes. */
     private final Map<BlockIndex.Key, Unit.Draft> drafts = new LinkedHashMap<>();
 
-    private Map<BlockIndex.Key, Unit> changed = Map.of();
+    private final List<BlockIndex.Change> changed = new ArrayList<>();
+    private final BlockIndex.Encoder encoder = new BlockIndex.Encoder();
     private boolean hasPacked;
 
     public ChunkWriter(
@@ -55,7 +58,7 @@ public final class ChunkWriter {
     /** Starts a commit. */
     void begin() {
         drafts.clear();
-        changed = Map.of();
+        changed.clear();
         hasPacked = false;
     }
 
@@ -275,22 +278,16 @@ public final class ChunkWriter {
     }
 
     /** Adds the commit's index updates to the batch. */
-    void finish(Batch batch) throws RocksDBException {
-        changed = new LinkedHashMap<>();
+    void finish(Batch batch) {
         for (var draft : drafts.entrySet()) {
-            Unit unit = draft.getValue().done();
-            byte[] key = draft.getKey().bytes();
-            if (unit.isEmpty()) {
-                batch.delete(family, key);
-            } else {
-                batch.put(family, key, BlockIndex.value(key, unit));
-            }
-            changed.put(draft.getKey(), unit);
+            var change = new BlockIndex.Change(draft.getKey(), draft.getValue().done());
+            encoder.addTo(batch, family, change);
+            changed.add(change);
         }
     }
 
     /** Returns the units that the commit changed, for publishing to readers. */
-    Map<BlockIndex.Key, Unit> changed() {
+    List<BlockIndex.Change> changed() {
         return changed;
     }
 

@@ -1,11 +1,11 @@
 package io.ashlar.chunkstore.rocks.io;
 
 import io.ashlar.chunkstore.QueueActivity;
-import io.ashlar.chunkstore.queue.Request;
 import io.ashlar.chunkstore.queue.RequestQueue;
 import io.ashlar.common.Check;
 import io.ashlar.common.Clock;
 import io.ashlar.common.Shard;
+import io.ashlar.common.queue.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -26,6 +26,9 @@ public final class DeviceQueue {
 
     /** With this much queued, a thread is woken at once. */
     private static final long PLUGGED_BYTES_MAX = 256 << 10;
+
+    /** Smaller writes wait for the running fsync, and so form fewer and larger commits. */
+    private static final long OVERLAP_BYTES_MIN = 256 << 10;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final RequestQueue<PendingRead, PendingWrite> requests;
@@ -67,14 +70,16 @@ public final class DeviceQueue {
         }
 
         void add(Request request, Executor executor, long now) {
-            Check.invariant(
-                    waiting < pendingMax && bytes + request.bytes() <= bytesMax,
-                    "%s: %s waiting with %s bytes, limits are %s and %s: credits do not bound them",
-                    name,
-                    waiting,
-                    bytes,
-                    pendingMax,
-                    bytesMax);
+            if (waiting >= pendingMax || bytes + request.bytes() > bytesMax) {
+                Check.invariant(
+                        false,
+                        "%s: %s waiting with %s bytes, limits are %s and %s: credits do not bound them",
+                        name,
+                        waiting,
+                        bytes,
+                        pendingMax,
+                        bytesMax);
+            }
             noteWaits(now);
             waiting++;
             bytes += request.bytes();
@@ -95,7 +100,7 @@ public final class DeviceQueue {
                 wake();
             } else if (plugged != executor) {
                 try {
-                    executor.execute(unplug);
+                    shard.afterBurst(unplug);
                     plugged = executor;
                 } catch (RejectedExecutionException _) {
                     wake();
@@ -275,11 +280,12 @@ public final class DeviceQueue {
      * is closed.
      *
      * @param next must be empty
+     * @param wasFsynced whether the previous commit waited for an fsync
      */
-    void nextWrites(List<PendingWrite> next) {
+    void nextWrites(List<PendingWrite> next, boolean wasFsynced) {
         lock.lock();
         try {
-            requests.onWritten(clock.nanos());
+            requests.onWritten(clock.nanos(), wasFsynced);
             if (reads.waiting > 0) {
                 reads.wake();
             }
@@ -314,6 +320,16 @@ public final class DeviceQueue {
     /** Returns the time since the last write of a placement group arrived. */
     long nanosWithoutWrites() {
         return clock.nanos() - groupWriteNanos;
+    }
+
+    /** Whether the next commit should begin before the current one is fsynced. */
+    boolean shouldOverlap() {
+        lock.lock();
+        try {
+            return writes.bytes >= OVERLAP_BYTES_MIN && !requests.isShared();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Returns the bytes of queued writes. */

@@ -1,10 +1,10 @@
 package io.ashlar.chunkstore.rocks.io;
 
 import io.ashlar.chunkstore.ReadResult;
-import io.ashlar.chunkstore.queue.Request;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.queue.Request;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

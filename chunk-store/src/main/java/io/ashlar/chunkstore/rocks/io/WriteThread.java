@@ -41,12 +41,6 @@ public final class WriteThread implements Runnable {
     private static final long CACHED_BYTES_MAX = 16L << 20;
 
     /**
-     * The next commit overlaps an fsync only if this much is queued. Smaller writes wait for the
-     * fsync, and so form fewer and larger commits.
-     */
-    private static final long OVERLAP_BYTES_MIN = 256 << 10;
-
-    /**
      * A commit accepts no more writes once it has reached {@code 1 / RECORD_PART} of the maximum
      * record size.
      */
@@ -81,6 +75,9 @@ public final class WriteThread implements Runnable {
 
     /** Whether the current commit's fsync is left to the {@link SyncThread}. */
     private boolean isSyncDeferred;
+
+    /** Whether this thread has fsynced since it took the current writes. */
+    private boolean hasFsynced;
 
     /** The device's format version. */
     public interface Format {
@@ -153,7 +150,8 @@ public final class WriteThread implements Runnable {
         Callbacks callbacks = new Callbacks(failure);
         Batch batch = new Batch();
         while (true) {
-            queue.nextWrites(group);
+            queue.nextWrites(group, hasFsynced);
+            hasFsynced = false;
             if (group.isEmpty()) {
                 syncThread.close();
                 fsyncRemaining();
@@ -253,7 +251,7 @@ public final class WriteThread implements Runnable {
             if (isDrop) {
                 index.publishDrop(group.getFirst().ops().getFirst().pg());
             }
-            journaledLogs.apply(contents);
+            journaledLogs.add(contents);
             backlog.add(contents, index.publish(chunks.changed()));
             if (isDrop || chunks.hasPacked()) {
                 backlog.apply(); // readers take compressed blocks from RocksDB
@@ -283,7 +281,7 @@ public final class WriteThread implements Runnable {
         if (group.getFirst().drops() || gate.requiresFsync()) {
             fsync();
         } else if (!isAllCached(group) || cachedBytes > CACHED_BYTES_MAX) {
-            isSyncDeferred = overlaps && queue.writeBytes() >= OVERLAP_BYTES_MIN;
+            isSyncDeferred = overlaps && queue.shouldOverlap();
             if (isSyncDeferred) {
                 cachedBytes = 0; // later completions wait for this fsync
             } else {
@@ -295,6 +293,7 @@ public final class WriteThread implements Runnable {
     private void fsync() throws IOException {
         payloads.fsync();
         cachedBytes = 0;
+        hasFsynced = true;
     }
 
     /** Fsyncs outstanding commits on a clean shutdown. */

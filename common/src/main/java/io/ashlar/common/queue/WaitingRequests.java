@@ -1,8 +1,7 @@
-package io.ashlar.chunkstore.queue;
+package io.ashlar.common.queue;
 
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.Check;
-import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import java.util.ArrayDeque;
@@ -13,14 +12,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queued reads, or writes, of one disk. If all of them fit in one batch, they go in arrival
- * order. Otherwise volumes are served round-robin, so a request waits for only one request of each
- * other volume.
+ * The queued reads or writes of one disk, or the queued frames of one link. If all of them fit in
+ * one batch, they go in arrival order. Otherwise volumes are served round-robin, so a request waits
+ * for only one request of each other volume.
  *
  * <p>If a group's requests must stay in order, a request is preceded by the earlier ones of its
  * group, whichever volume they belong to.
  */
-final class WaitingRequests<T extends Request> {
+public final class WaitingRequests<T extends Request> {
     /** How many of a volume's requests are examined for merging. */
     private static final int MERGE_SCAN_MAX = 64;
 
@@ -43,7 +42,7 @@ final class WaitingRequests<T extends Request> {
 
     private final Map<@Nullable VolumeId, Line<T>> lines = new HashMap<>();
     private final ArrayDeque<Line<T>> turns = new ArrayDeque<>();
-    private final Map<@Nullable PgId, ArrayDeque<Waiting<T>>> groups = new HashMap<>();
+    private final Map<@Nullable Object, ArrayDeque<Waiting<T>>> groups = new HashMap<>();
 
     /** The number of requests in {@link #lines}. */
     private int linedUp;
@@ -53,19 +52,19 @@ final class WaitingRequests<T extends Request> {
     /**
      * @param isOrdered whether requests of a group keep their order
      */
-    WaitingRequests(boolean isOrdered) {
+    public WaitingRequests(boolean isOrdered) {
         this.isOrdered = isOrdered;
     }
 
-    int count() {
+    public int count() {
         return arrived.size() + linedUp;
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
-    void add(T request) {
+    public void add(T request) {
         arrived.add(request);
         bytes += request.bytes();
     }
@@ -75,7 +74,7 @@ final class WaitingRequests<T extends Request> {
      *
      * @param into must be empty
      */
-    void take(List<T> into, int countMax, long bytesMax) {
+    public void take(List<T> into, int countMax, long bytesMax) {
         Check.invariant(into.isEmpty(), "%s requests are still there", into.size());
         if (linedUp == 0
                 && (arrived.size() == 1 || (arrived.size() <= countMax && bytes <= bytesMax))) {
@@ -84,10 +83,74 @@ final class WaitingRequests<T extends Request> {
             bytes = 0;
             return;
         }
+        lineUpArrivals();
+        takeByTurns(into, countMax, bytesMax);
+        clearIfEmpty();
+    }
+
+    /**
+     * Takes the requests of the volumes that have little queued. If each of them has earlier ones
+     * of its group before it, those are taken too; otherwise such requests stay.
+     *
+     * @param into must be empty
+     * @param volumeBytesMax the most that such a volume has queued
+     */
+    public void takeOfLightVolumes(List<T> into, long volumeBytesMax, int countMax, long bytesMax) {
+        Check.invariant(isOrdered, "the groups are not ordered");
+        lineUpArrivals();
+        List<Line<T>> light = turns.stream().filter(line -> isLight(line, volumeBytesMax)).toList();
+        takeOf(light, false, into, countMax, bytes - bytesMax);
+        if (into.isEmpty()) {
+            takeOf(light, true, into, countMax, bytes - bytesMax);
+        }
+        clearIfEmpty();
+    }
+
+    private void takeOf(
+            List<Line<T>> light,
+            boolean withEarlier,
+            List<T> into,
+            int countMax,
+            long bytesLeftMin) {
+        for (Line<T> line : light) {
+            for (T next = first(line.waiting);
+                    next != null && into.size() < countMax;
+                    next = first(line.waiting)) {
+                ArrayDeque<Waiting<T>> group = Objects.requireNonNull(groups.get(next.group()));
+                T oldest = Objects.requireNonNull(first(group));
+                if ((oldest != next && !withEarlier) || bytes - oldest.bytes() < bytesLeftMin) {
+                    break;
+                }
+                take(group, into);
+            }
+        }
+    }
+
+    private static <T extends Request> boolean isLight(Line<T> line, long bytesMax) {
+        long total = 0;
+        for (Waiting<T> waiting : line.waiting) {
+            total += waiting.request == null ? 0 : waiting.request.bytes();
+            if (total > bytesMax) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether a request of a group is queued. The groups must be ordered. */
+    public boolean has(Object group) {
+        lineUpArrivals();
+        ArrayDeque<Waiting<T>> waiting = groups.get(group);
+        return waiting != null && first(waiting) != null;
+    }
+
+    private void lineUpArrivals() {
         for (T next = arrived.poll(); next != null; next = arrived.poll()) {
             lineUp(next);
         }
-        takeByTurns(into, countMax, bytesMax);
+    }
+
+    private void clearIfEmpty() {
         if (linedUp == 0) {
             lines.clear();
             turns.clear();
@@ -163,7 +226,7 @@ final class WaitingRequests<T extends Request> {
      * @param into one request on entry; all of them in block order on return
      * @param bytesMax the limit for their total size
      */
-    void takeNeighbours(List<T> into, long bytesMax) {
+    public void takeNeighbours(List<T> into, long bytesMax) {
         T taken = into.getFirst();
         Line<T> line = linedUp == 0 || taken.range() == null ? null : lines.get(taken.volume());
         boolean isAny = line != null;

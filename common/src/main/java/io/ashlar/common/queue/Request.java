@@ -1,7 +1,6 @@
-package io.ashlar.chunkstore.queue;
+package io.ashlar.common.queue;
 
 import io.ashlar.common.BlockRange;
-import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +12,8 @@ public interface Request {
      */
     @Nullable VolumeId volume();
 
-    /** Returns the group whose writes must stay in order, or null. */
-    @Nullable PgId group();
+    /** Requests with equal groups, such as the writes of a placement group, keep their order. */
+    @Nullable Object group();
 
     /** Returns its approximate size. */
     int bytes();
