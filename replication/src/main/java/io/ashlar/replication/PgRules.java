@@ -79,6 +79,9 @@ public record PgRules(Set<Rule> off) {
         READ_WAIT,
         /** A partial-block write locks its range during the read-modify-write. */
         WIDEN_HELD,
+        /** A write skips the range lock only while nothing holds or awaits it. */
+        SHORT_PATH_UNLOCKED,
+
         /** COMPARE AND WRITE locks its block from the comparison until its entry is appended. */
         COMPARE_HELD,
         /** ORWRITE locks its blocks from the read until its entry is appended. */
@@ -280,8 +283,9 @@ public record PgRules(Set<Rule> off) {
     }
 
     /** Whether the rule is enabled. */
+    @SuppressWarnings("ReferenceEquality") // production reads no memory for a rule
     public boolean has(Rule rule) {
-        return !off.contains(rule);
+        return this == ALL || !off.contains(rule);
     }
 
     /** Whether background work may write to a device; see {@link Rule#HEADROOM}. */

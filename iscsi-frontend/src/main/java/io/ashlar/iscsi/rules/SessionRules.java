@@ -68,7 +68,8 @@ public record SessionRules(Set<Rule> off) {
     }
 
     /** Whether the rule is enabled. */
+    @SuppressWarnings("ReferenceEquality") // production reads no memory for a rule
     public boolean has(Rule rule) {
-        return !off.contains(rule);
+        return this == ALL || !off.contains(rule);
     }
 }

@@ -14,9 +14,10 @@ import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.wire.RequestMessage.GroupRequest;
 import io.ashlar.replication.wire.RequestMessage.GroupResponse;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +74,7 @@ final class GroupClient implements BlockGroups {
     private final PeerTransport transport;
 
     /** Changed by the shard only; {@link #outstanding(long)} reads it from any thread. */
-    private final Map<Long, Outstanding> outstanding = new ConcurrentSkipListMap<>();
+    private final Map<Long, Outstanding> outstanding = new ConcurrentHashMap<>();
 
     private final int clientCount;
     private final SiteReplicas siteReplicas;
@@ -179,7 +180,7 @@ final class GroupClient implements BlockGroups {
 
     private void onTimer() {
         timerRuns = false;
-        for (Outstanding item : List.copyOf(outstanding.values())) {
+        for (Outstanding item : oldestFirst()) {
             if (item.cancelled) {
                 forget(item);
             } else if (item.sentTo == null) {
@@ -194,6 +195,12 @@ final class GroupClient implements BlockGroups {
         }
     }
 
+    private List<Outstanding> oldestFirst() {
+        return outstanding.values().stream()
+                .sorted(Comparator.comparingLong(item -> item.id))
+                .toList();
+    }
+
     private void forget(Outstanding item) {
         outstanding.remove(item.id);
         item.endWatch();
@@ -204,7 +211,7 @@ final class GroupClient implements BlockGroups {
         view = newer;
         PgId checked = null;
         PgConfig config = null;
-        for (Outstanding item : List.copyOf(outstanding.values())) {
+        for (Outstanding item : oldestFirst()) {
             PgId pg = item.request.pg();
             if (!pg.equals(checked)) {
                 checked = pg;
@@ -224,7 +231,7 @@ final class GroupClient implements BlockGroups {
      * issues after the reply, because the old stream was closed before the new one was accepted.
      */
     public void onConnected(ProcessId peer) {
-        for (Outstanding item : List.copyOf(outstanding.values())) {
+        for (Outstanding item : oldestFirst()) {
             ProcessId sentTo = item.sentTo;
             if (sentTo == null || sentTo.node().equals(peer.node())) {
                 send(item);

@@ -53,6 +53,25 @@ import org.slf4j.LoggerFactory;
  * One placement group in this process: its configuration, the highest promised epoch, and the local
  * role of primary, secondary, learner or joining node (docs/protocol.md, "Rules of placement
  * groups"). Confined to one shard.
+ *
+ * <pre>
+ *   outside ──a target──▶ learner ──promoted──▶ secondary ──takeover or hand-over──▶ primary
+ *      ▲                     │                    │    ▲                               │
+ *      │                     │                    │    └───────another is primary──────┤
+ *      └──────aborted────────┴──────removed───────┴────────────────────────────────────┘
+ * </pre>
+ *
+ * <p>A member whose device fails resigns, and has no role until it is removed.
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>{@code epoch} never falls, and is at least the configuration's.
+ *   <li>{@code primary} is set only if the configuration names this process, and it had promised no
+ *       higher epoch when that arrived.
+ *   <li>Roles of members change only with the view. A proposal constrains this process from its
+ *       submission on, but grants it nothing.
+ * </ul>
  */
 public final class PlacementGroup {
     /** For how many grace periods a restarted member leaves the group to one that kept running. */
@@ -266,7 +285,7 @@ public final class PlacementGroup {
 
     /** Whether the group's pool is deleted, and this node has no data of it left. */
     public boolean isDeleted() {
-        return context.view().isPoolDeleted(id.pool())
+        return context.isPoolDeleted()
                 && location.isSettled()
                 && (removal.isDropped() || replica.device().failure().isPresent());
     }
@@ -454,7 +473,7 @@ public final class PlacementGroup {
     private void checkRole(long now) {
         PgConfig current = config;
         if (current == null) {
-            if (context.view().isPoolDeleted(id.pool())) {
+            if (context.isPoolDeleted()) {
                 removal.onTick(context.view(), now);
             }
             return;
@@ -688,7 +707,7 @@ public final class PlacementGroup {
         boolean isClosed =
                 resignation.isInProgress() && environment.rules().has(Rule.RESIGN_CLOSES);
         // A primary whose view lacks the pool's deletion is ignored.
-        if (isClosed || context.view().isPoolDeleted(id.pool())) {
+        if (isClosed || context.isPoolDeleted()) {
             return;
         }
         switch (message) {
@@ -697,39 +716,16 @@ public final class PlacementGroup {
                     follower.onPrepare(from, prepare);
                 }
             }
-            // One that could be resolved arrives as a Prepare.
-            case ForwardMessage.PrepareByReference unresolved ->
-                    environment
-                            .transport()
-                            .send(
-                                    Lane.DATA,
-                                    from.node(),
-                                    new ForwardMessage.DataMissing(id, unresolved.primaryEpoch()));
+            case ForwardMessage.PrepareByReference reference -> onUnresolved(from, reference);
             case ForwardMessage.DataMissing missing ->
                     withPrimary(active -> active.onDataMissing(from, missing));
-            case GroupMessage.ReconcileRequest request -> {
-                if (defers(request)) {
-                    deferredPromise = () -> onMessage(from, request);
-                } else if (!kept.isKept(config) && acceptsEpoch(request.epoch(), -1)) {
-                    follower.onReconcileRequest(from, request);
-                }
-            }
+            case GroupMessage.ReconcileRequest request -> onReconcileRequest(from, request);
             case ReconcileAfterSplit(int groupCount, var request) -> {
                 if (groupCount == context.groupCount()) {
                     onMessage(from, request);
                 }
             }
-            case GroupMessage.LearnStart start -> {
-                follower.endSupersededCatchUp(from, start);
-                // During a move, this answers a join from before the last promotion.
-                if (acceptsEpoch(start.epoch(), start.primaryEpoch())
-                        && !location.isMoving()
-                        && !kept.awaitsView(config, start.primaryEpoch(), start.match())
-                        && !kept.isKept(config)) {
-                    removal.markInUse();
-                    follower.onLearnStart(from, start);
-                }
-            }
+            case GroupMessage.LearnStart start -> onLearnStart(from, start);
             case GroupMessage.Copy copy -> {
                 if (acceptsEpoch(copy.epoch(), copy.primaryEpoch())) {
                     follower.onCopy(from, copy);
@@ -779,6 +775,32 @@ public final class PlacementGroup {
                     withPrimary(active -> active.scrub().onChunks(from, answer));
             case ScrubMessage.Inspected answer ->
                     withPrimary(active -> active.scrub().onInspected(from, answer));
+        }
+    }
+
+    /** A reference that could be resolved arrives as a Prepare. */
+    private void onUnresolved(ProcessId from, ForwardMessage.PrepareByReference reference) {
+        var missing = new ForwardMessage.DataMissing(id, reference.primaryEpoch());
+        environment.transport().send(Lane.DATA, from.node(), missing);
+    }
+
+    private void onReconcileRequest(ProcessId from, GroupMessage.ReconcileRequest request) {
+        if (defers(request)) {
+            deferredPromise = () -> onMessage(from, request);
+        } else if (!kept.isKept(config) && acceptsEpoch(request.epoch(), -1)) {
+            follower.onReconcileRequest(from, request);
+        }
+    }
+
+    private void onLearnStart(ProcessId from, GroupMessage.LearnStart start) {
+        follower.endSupersededCatchUp(from, start);
+        // During a move, this answers a join from before the last promotion.
+        if (acceptsEpoch(start.epoch(), start.primaryEpoch())
+                && !location.isMoving()
+                && !kept.awaitsView(config, start.primaryEpoch(), start.match())
+                && !kept.isKept(config)) {
+            removal.markInUse();
+            follower.onLearnStart(from, start);
         }
     }
 

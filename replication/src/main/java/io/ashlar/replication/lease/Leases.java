@@ -67,6 +67,10 @@ public final class Leases {
     private final PgRules rules;
     private final ProcessId self;
     private final Map<ProcessId, Peer> peers = new HashMap<>();
+
+    /** The peers that reported no free space. While there are none, writes take no lock here. */
+    private volatile int fullPeers;
+
     private final Map<NodeId, Peer> byNode = new HashMap<>();
     private final long startedNanos;
 
@@ -144,6 +148,8 @@ public final class Leases {
                 rules.has(Rule.INCARNATION)
                         ? peer(from)
                         : byNode.computeIfAbsent(from.node(), n -> new Peer());
+        int full = fullPeers + (answer.freePercent() > 0 ? 0 : 1) - (peer.freePercent > 0 ? 0 : 1);
+        fullPeers = full;
         peer.freePercent = answer.freePercent();
         peer.lowDevices = peer.nextLowDevices;
         peer.nextLowDevices = List.of();
@@ -252,7 +258,11 @@ public final class Leases {
      *
      * @param matters asked only if the process has named its full devices
      */
-    public synchronized boolean isWritable(ProcessId member, Predicate<DeviceId> matters) {
+    public boolean isWritable(ProcessId member, Predicate<DeviceId> matters) {
+        return fullPeers == 0 || hasSpace(member, matters);
+    }
+
+    private synchronized boolean hasSpace(ProcessId member, Predicate<DeviceId> matters) {
         Peer peer = peers.get(member);
         return peer == null
                 || peer.freePercent > 0

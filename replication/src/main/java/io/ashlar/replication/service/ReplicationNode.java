@@ -139,12 +139,9 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
             Shard livenessShard,
             Executor loader,
             Consumer<String> fatal) {
+        NodeId self = transport.self().node();
         this.devices =
-                new LocalDevices(
-                        transport.self().node(),
-                        rules,
-                        loader,
-                        id -> latencies().slowness().isSlow(id));
+                new LocalDevices(self, rules, loader, id -> latencies().slowness().isSlow(id));
         devices.forEach(this.devices::add);
         this.firstShard = shards.getFirst();
         this.livenessShard = livenessShard;
@@ -153,9 +150,9 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
         this.timerChoice = metadata.timerChoice();
         this.admission = new RequestAdmission(transport);
         this.clients = new GroupClients(shards, transport, metadata.state());
-        this.links = new LinkWatch(transport.self().node(), clock, metadata::timers);
+        this.links = new LinkWatch(self, clock, metadata::timers);
         this.dataLinks = new DataLinks(clock, rules, transport, metadata, this::sides);
-        this.histories = new HistoryWatch(transport.self().node(), metadata, this::isReachable);
+        this.histories = new HistoryWatch(self, metadata, this::isReachable);
         this.latencies =
                 new LatencyMonitor(
                         clock,
@@ -165,6 +162,7 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
                         List.copyOf(shards),
                         livenessShard,
                         process -> !leases.isUnresponsive(process, metadata.timers().leaseNanos()));
+        var raft = new RaftWatch(self, clock, metadata, () -> metadata.state().nodes().size());
         this.environment =
                 new GroupEnvironment(
                         transport.self(),
@@ -176,35 +174,22 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
                         clients,
                         ciphers,
                         leases,
-                        new TieBreak(transport.self().node(), clock, metadata, leases),
+                        new TieBreak(self, clock, metadata, leases),
                         dataLinks,
-                        new RaftWatch(
-                                transport.self().node(),
-                                clock,
-                                metadata,
-                                () -> metadata.state().nodes().size()),
+                        raft,
                         latencies::slowness,
                         counters,
                         new HandOvers(settings.handOversMax()),
                         new JoinDelay(),
                         new ScrubBudget(scrub),
                         budget(metadata.state().settings()),
-                        new LearnShare(transport.self().node(), settings.learnBytesInFlight()),
+                        new LearnShare(self, settings.learnBytesInFlight()),
                         new ReconcileBudget(settings.reconcileBytes()),
                         new VolumeChanges.Cache(),
                         new Turns<>(MERGES_PER_DEVICE_MAX),
                         new Turns<>(FILLS_PER_SOURCE_MAX),
                         images,
-                        CodingServices.of(
-                                new FragmentClient(
-                                        transport,
-                                        metadata,
-                                        process ->
-                                                isReachable(
-                                                        process, metadata.timers().leaseNanos()),
-                                        latencies::slowness),
-                                loader,
-                                transport.budgetBytes()),
+                        codingServices(transport, metadata, loader),
                         this::freePercent,
                         clock.nanos(),
                         fatal);
@@ -214,6 +199,17 @@ public final class ReplicationNode implements BlockGroups, Connectivity {
         this.fragments = new FragmentFamily(environment, this.devices, groups, firstShard);
         transport.register(Lane.DATA, fragments);
         transport.register(Lane.LIVENESS, new LeaseFamily());
+    }
+
+    private CodingServices codingServices(
+            PeerTransport transport, MetadataClient metadata, Executor loader) {
+        var client =
+                new FragmentClient(
+                        transport,
+                        metadata,
+                        process -> isReachable(process, metadata.timers().leaseNanos()),
+                        latencies::slowness);
+        return CodingServices.of(client, loader, transport.budgetBytes());
     }
 
     private static CopyBudget budget(ClusterSettings settings) {

@@ -237,6 +237,11 @@ public final class Mutants {
                             Scenario.ANYTHING,
                             50),
                     Mutant.of(
+                            PgRules.Rule.SHORT_PATH_UNLOCKED,
+                            "a write takes the short path past a locked range",
+                            Scenario.ANYTHING,
+                            200),
+                    Mutant.of(
                             PgRules.Rule.REQUEST_LEAD,
                             "a late copy of a request is executed in a later term",
                             Scenario.LATE_REQUESTS,

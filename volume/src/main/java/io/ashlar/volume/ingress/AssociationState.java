@@ -4,7 +4,9 @@ import io.ashlar.common.Shard;
 import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.AssociationId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -16,7 +18,7 @@ final class AssociationState {
     final Consumer<AssociationEvent> listener;
     final Shard shard;
     final AssociationPort port;
-    final SortedMap<Long, PendingCommand> commands = new TreeMap<>();
+    final Map<Long, PendingCommand> commands = new LinkedHashMap<>();
     final SortedMap<Long, ConnectionState> connections = new TreeMap<>();
     final List<Runnable> closeWaiters = new ArrayList<>();
     boolean isClosing;

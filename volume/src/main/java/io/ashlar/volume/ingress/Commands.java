@@ -17,7 +17,9 @@ import io.ashlar.volume.wire.ToIngress;
 import io.ashlar.volume.wire.ToOwner;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -76,7 +78,8 @@ final class Commands {
     /** Runs a task once this node's hosts have received all events issued so far. */
     private final Consumer<Runnable> afterEventsDelivered;
 
-    private final SortedMap<Long, SentPart> sent = new TreeMap<>();
+    /** In the order of their numbers. */
+    private final Map<Long, SentPart> sent = new LinkedHashMap<>();
 
     private final List<MovedPart> moved = new ArrayList<>();
 

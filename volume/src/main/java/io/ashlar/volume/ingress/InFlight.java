@@ -3,6 +3,7 @@ package io.ashlar.volume.ingress;
 import io.ashlar.common.VolumeId;
 import io.ashlar.volume.IoRequest;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ final class InFlight {
     private final NodeLoad node;
     private final Consumer<PendingCommand> start;
     private final Consumer<PendingCommand> expire;
-    private final Map<VolumeId, Long> bytesByVolume = new TreeMap<>();
+    private final Map<VolumeId, Long> bytesByVolume = new HashMap<>();
     private final Map<VolumeId, Line> lines = new TreeMap<>();
     private boolean isPollScheduled;
     private boolean isResumeScheduled;

@@ -34,6 +34,9 @@ final class Admission {
         /** Whether the QoS limits allow the part now. If not, its connection is resumed later. */
         boolean pass(HostFence host, HostFence.Lane lane, OwnedPart part);
 
+        /** Whether no QoS limit applies to the part. */
+        boolean isUnthrottled(OwnedPart part);
+
         void onAdmitted(OwnedPart part);
 
         void onRefused(OwnedPart part, Refusal reason);
@@ -92,9 +95,33 @@ final class Admission {
         fence.forgetIfIdle(host);
     }
 
+    /**
+     * The short path: admits a part that has just arrived, without queueing it, if nothing of its
+     * host is queued and nothing would delay or reject it. Otherwise it has no effect. The part
+     * must be young and within the volume.
+     */
+    boolean tryAdmit(OwnedPart part) {
+        HostFence host = part.host;
+        boolean isClear =
+                host.lanes.isEmpty()
+                        && gate.isOpen()
+                        && !(part.message.action() instanceof Action.Flush)
+                        && !host.isSwitch(part.from)
+                        && gate.isUnthrottled(part)
+                        && gate.mapping(part) == MappingCheck.Verdict.MAPPED
+                        && fence.verdict(part, 0) == HostFence.Verdict.ADMIT
+                        && host.hasTurn(part.from, part.nanos)
+                        && gate.obstacle(part) == null;
+        if (isClear) {
+            host.mark(part.from, context.ticks().mark());
+            onAdmitted(part);
+        }
+        return isClear;
+    }
+
     /** Admits or rejects the first parts of one host's connections, as far as possible. */
     void advance(HostFence host) {
-        boolean isMoving = gate.isOpen();
+        boolean isMoving = gate.isOpen() && !host.lanes.isEmpty();
         while (isMoving) {
             isMoving = false;
             for (Map.Entry<HostFence.LaneKey, HostFence.Lane> entry :
@@ -191,8 +218,12 @@ final class Admission {
                             host.certificate(
                                     gate.record(), part.from, mark, lane, context.clock().nanos()));
         }
-        host.lastIngress = part.from;
         lane.isDraining = false;
+        onAdmitted(part);
+    }
+
+    private void onAdmitted(OwnedPart part) {
+        part.host.lastIngress = part.from;
         context.counters().admitted.increment();
         gate.onAdmitted(part);
     }

@@ -32,7 +32,10 @@ import org.slf4j.LoggerFactory;
  *      +---------- a higher epoch is seen ---+-------> DEPOSED <-----+--------------------+
  * </pre>
  *
- * A part passes through {@link PartIntake}, {@link Admission}, {@link PartIssuer}, {@link
+ * <p>Invariants: parts are admitted only in SERVING; every admitted part is in the issuer or the
+ * flushes until it is answered, exactly once; HANDED has none of them; and DEPOSED is final.
+ *
+ * <p>A part passes through {@link PartIntake}, {@link Admission}, {@link PartIssuer}, {@link
  * #onDecided}, {@link Answers}. See {@link OwnerControls} for aborts and closes, {@link MoveOut}
  * for moves, and {@link Barrier} for layer changes, which hold commands as a move does.
  */

@@ -162,67 +162,43 @@ public final class Owner {
         // detected.
         ControlState view = context.metadata().state();
         onView(view);
+        OwnedVolume owned = volumes.get(message.volume());
         switch (message) {
-            case ToOwner.Part part -> {
-                OwnedVolume owned = volumes.get(part.volume());
-                if (owned != null && isRegistered(view, from)) {
+            case ToOwner.Part part when owned != null && isRegistered(view, from) ->
                     owned.onPart(from, part);
-                } else if (owned != null
+            case ToOwner.Part part -> {
+                if (owned != null
                         || !arrivals.keepEarly(from, part, view.volumes().get(part.volume()))) {
                     refuse(view, from, part);
                 }
             }
-            case ToOwner.Control control -> {
-                OwnedVolume owned = volumes.get(control.volume());
-                if (owned != null) {
-                    owned.onControl(from, control);
-                } else {
-                    context.post()
-                            .send(
-                                    from.node(),
-                                    new ToIngress.ControlDone(
-                                            from.incarnation(), control.id(), false));
-                }
-            }
-            case ToOwner.Pong pong -> {
-                OwnedVolume owned = volumes.get(pong.volume());
-                if (owned != null) {
-                    owned.onPong(from, pong);
-                }
+            case ToOwner.Control control when owned != null -> owned.onControl(from, control);
+            case ToOwner.Control control ->
+                    reply(from, new ToIngress.ControlDone(from.incarnation(), control.id(), false));
+            case ToOwner.Pong pong when owned != null -> owned.onPong(from, pong);
+            case ToOwner.ResetConfirmed told when owned != null ->
+                    owned.onResetConfirmed(from, told);
+            case ToOwner.Barrier barrier when owned != null -> owned.onBarrier(from, barrier);
+            case ToOwner.Barrier barrier when !barrier.isOver() ->
+                    reply(
+                            from,
+                            new ToIngress.BarrierAnswer(
+                                    from.incarnation(),
+                                    barrier.id(),
+                                    barrier.volume(),
+                                    0,
+                                    "it is changing its owner"));
+            case ToOwner.Pong _, ToOwner.ResetConfirmed _, ToOwner.Barrier _ -> {
+                // meant for an owner, and needs no reply
             }
             case ToOwner.Count count ->
-                    context.post()
-                            .send(
-                                    from.node(),
-                                    new ToIngress.Counted(
-                                            from.incarnation(),
-                                            count.id(),
-                                            context.statistics()
-                                                    .totals(
-                                                            count.volume(),
-                                                            context.clock().nanos())));
-            case ToOwner.ResetConfirmed told -> {
-                OwnedVolume owned = volumes.get(told.volume());
-                if (owned != null) {
-                    owned.onResetConfirmed(from, told);
-                }
-            }
-            case ToOwner.Barrier barrier -> {
-                OwnedVolume owned = volumes.get(barrier.volume());
-                if (owned != null) {
-                    owned.onBarrier(from, barrier);
-                } else if (!barrier.isOver()) {
-                    context.post()
-                            .send(
-                                    from.node(),
-                                    new ToIngress.BarrierAnswer(
-                                            from.incarnation(),
-                                            barrier.id(),
-                                            barrier.volume(),
-                                            0,
-                                            "it is changing its owner"));
-                }
-            }
+                    reply(
+                            from,
+                            new ToIngress.Counted(
+                                    from.incarnation(),
+                                    count.id(),
+                                    context.statistics()
+                                            .totals(count.volume(), context.clock().nanos())));
             case ToOwner.Move move ->
                     move(
                             view,
@@ -230,14 +206,15 @@ public final class Owner {
                             move.target(),
                             Transfer.Cause.REQUESTED,
                             result ->
-                                    context.post()
-                                            .send(
-                                                    from.node(),
-                                                    new ToIngress.MoveAnswer(
-                                                            from.incarnation(),
-                                                            move.id(),
-                                                            result)));
+                                    reply(
+                                            from,
+                                            new ToIngress.MoveAnswer(
+                                                    from.incarnation(), move.id(), result)));
         }
+    }
+
+    private void reply(ProcessId to, ToIngress message) {
+        context.post().send(to.node(), message);
     }
 
     /** Handles another owner's message about a move. */

@@ -118,7 +118,7 @@ final class PartIntake implements Admission.Gate {
                 && message.action() instanceof Action.Flush
                 && mappings.isMapped(message.host())) {
             onFlush(part);
-        } else {
+        } else if (!admission.tryAdmit(part)) {
             HostFence.Lane lane = host.lane(from, message.connection());
             if (lane.waiting.size() >= waitingPartsMax || turns.isTooFarBack(lane, part)) {
                 answers.fail(part, IoError.OVERLOADED);
@@ -164,6 +164,11 @@ final class PartIntake implements Admission.Gate {
     @Override
     public boolean pass(HostFence host, HostFence.Lane lane, OwnedPart part) {
         return turns.pass(host, lane, part);
+    }
+
+    @Override
+    public boolean isUnthrottled(OwnedPart part) {
+        return turns.isFree(part);
     }
 
     @Override

@@ -222,7 +222,6 @@ public final class VolumeNode {
         this.freePercent = freePercent;
         this.settings = settings;
         long ageMaxNanos = settings.ageMax().toNanos();
-        Post post = new LocalPost();
         this.ticks = new IssuedTicks(clock, ageMaxNanos);
         this.tickets = new TicketBook(clock, ageMaxNanos);
         this.liveness = new Liveness(self, clock, settings.pathSilenceMax().toNanos());
@@ -231,42 +230,9 @@ public final class VolumeNode {
         this.latencies = new LatencyControl(clock, quotas, settings.ticketInterval().toNanos());
         OwnedBytes ownedBytes = new OwnedBytes(settings.ownedBytesMax(), transport);
         NodeLoad load = new NodeLoad(settings);
+        var shared = new Shared(quotas, ownedBytes, load, groups, nonces, known, rules);
         for (int i = 0; i < shards.size(); i++) {
-            Shard loop = shards.get(i);
-            LoopShare share = new LoopShare(i, shards.size());
-            Owner owner =
-                    new Owner(
-                            clock,
-                            loop,
-                            share,
-                            ticks,
-                            quotas,
-                            ownedBytes,
-                            post,
-                            groups,
-                            metadata,
-                            settings,
-                            rules,
-                            process ->
-                                    liveness.isHeard(process, settings.ownerSilenceMax().toNanos()),
-                            known,
-                            counters,
-                            statistics,
-                            certificates,
-                            () -> onView(share.number(), metadata.state()));
-            Ingress ingress =
-                    new Ingress(
-                            clock, loop, share, tickets, load, post, metadata, settings, rules,
-                            counters, groups, nonces, keys);
-            loops.add(
-                    new VolumeLoop(
-                            loop,
-                            share,
-                            owner,
-                            ingress,
-                            new ChangeWatch(self, share, ingress),
-                            liveness,
-                            metadata));
+            loops.add(newLoop(shards.get(i), new LoopShare(i, shards.size()), shared));
         }
         this.ingresses = new Ingresses(loops.stream().map(VolumeLoop::ingress).toList());
         this.readiness =
@@ -288,6 +254,62 @@ public final class VolumeNode {
         this.tickNanos = clock.nanos();
         transport.register(Lane.DATA, new DataFamily());
         transport.register(Lane.LIVENESS, new LivenessFamily());
+    }
+
+    /** What only the loops need. */
+    private record Shared(
+            PoolQuotas quotas,
+            OwnedBytes ownedBytes,
+            NodeLoad load,
+            BlockGroups groups,
+            Nonces nonces,
+            Supplier<Links> known,
+            FenceRules rules) {}
+
+    private VolumeLoop newLoop(Shard loop, LoopShare share, Shared shared) {
+        Post post = new LocalPost();
+        Owner owner =
+                new Owner(
+                        clock,
+                        loop,
+                        share,
+                        ticks,
+                        shared.quotas,
+                        shared.ownedBytes,
+                        post,
+                        shared.groups,
+                        metadata,
+                        settings,
+                        shared.rules,
+                        process -> liveness.isHeard(process, settings.ownerSilenceMax().toNanos()),
+                        shared.known,
+                        counters,
+                        statistics,
+                        certificates,
+                        () -> onView(share.number(), metadata.state()));
+        Ingress ingress =
+                new Ingress(
+                        clock,
+                        loop,
+                        share,
+                        tickets,
+                        shared.load,
+                        post,
+                        metadata,
+                        settings,
+                        shared.rules,
+                        counters,
+                        shared.groups,
+                        shared.nonces,
+                        keys);
+        return new VolumeLoop(
+                loop,
+                share,
+                owner,
+                ingress,
+                new ChangeWatch(self, share, ingress),
+                liveness,
+                metadata);
     }
 
     /** Returns the interface for front ends. Thread-safe, and ready after {@link #start}. */

@@ -30,6 +30,11 @@ public final class RangeLock {
         go.run();
     }
 
+    /** Whether no range is locked or awaited. */
+    public boolean isUnused() {
+        return held.isEmpty() && waiting.isEmpty();
+    }
+
     /** Unlocks a range. Takes the same object that was passed to {@link #acquire}. */
     public void release(BlockRange range) {
         for (int i = held.size() - 1; i >= 0; i--) {

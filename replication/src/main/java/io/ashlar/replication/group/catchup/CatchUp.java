@@ -43,6 +43,21 @@ import org.slf4j.LoggerFactory;
  * and, on the same stream, copies of the ranges it is missing, each read with the range locked.
  * Once everything is durable on the learner, it is proposed as a member. Owned by the group's
  * shard.
+ *
+ * <pre>
+ *   Join ──▶ listing ──all differences known──▶ copying ──LearnDone confirmed──▶ caught up ──▶ member
+ *               └───────────────────────────────────┴──timeout, other targets────────┴──▶ aborted
+ * </pre>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>A learner gets every entry from its {@code firstSequence} on, and a copy of every range
+ *       that it may lack from before.
+ *   <li>A copy is sent while its range is locked, so it is in order with the entries.
+ *   <li>Commits wait for a learner that has caught up, so it has every committed entry when it is
+ *       promoted.
+ * </ul>
  */
 public final class CatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);

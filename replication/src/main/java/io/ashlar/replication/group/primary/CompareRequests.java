@@ -86,20 +86,21 @@ final class CompareRequests {
         int at = mark.offset() - range.first() * Sizes.BLOCK_BYTES;
         Payload here = found.data().slice(at, mark.length());
         List<CompareMark> holding =
-                new ArrayList<>(primary.marks().outside(range, mark.offset(), mark.length()));
+                new ArrayList<>(primary.log().marks().outside(range, mark.offset(), mark.length()));
         if (isSame(here, what.compared())) {
             byte[] merged = found.data().toByteArray();
             what.data().copyTo(0, merged, at, what.data().length());
             holding.add(mark);
             int checksum = found.checksumWith(at, mark.length(), what.checksums()[1]);
             Blocks written = new Blocks(Payload.of(merged), new int[] {checksum});
-            primary.append(LogEntry.Kind.WRITE, range, cipher.seal(range, written), holding, done);
-        } else if (isRetry(primary.marks().at(what.chunk(), mark.offset()), mark, what)
+            primary.log()
+                    .append(LogEntry.Kind.WRITE, range, cipher.seal(range, written), holding, done);
+        } else if (isRetry(primary.log().marks().at(what.chunk(), mark.offset()), mark, what)
                 && isSame(here, what.data())) {
             // Already executed, and the block is unchanged since. The mark now belongs to this
             // command.
             holding.add(mark);
-            primary.appendContents(range, cipher.seal(range, found), holding, done);
+            primary.log().appendContents(range, cipher.seal(range, found), holding, done);
         } else {
             PgReply other = new PgReply.Done(here, new int[] {crc(here)});
             primary.appendContents(
@@ -133,7 +134,7 @@ final class CompareRequests {
     private void settle(
             PgRequest.Settle what, BlockRange range, Blocks stored, Consumer<PgReply> done) {
         CompareMark mark = what.mark();
-        CompareMark known = primary.marks().at(what.chunk(), mark.offset());
+        CompareMark known = primary.log().marks().at(what.chunk(), mark.offset());
         boolean isKnown = known != null && known.ofCommand().equals(mark.ofCommand());
         // If an uncommitted entry replaced the mark, rolling it back would restore the mark.
         boolean isGone = !isKnown && !primary.isUncommitted(range);
@@ -141,12 +142,15 @@ final class CompareRequests {
             done.accept(PgReply.DONE);
             return;
         }
-        CompareMarks marks = primary.marks();
-        primary.appendContents(
-                range,
-                stored,
-                isKnown ? marks.outside(range, mark.offset(), mark.length()) : marks.of(range),
-                done);
+        CompareMarks marks = primary.log().marks();
+        primary.log()
+                .appendContents(
+                        range,
+                        stored,
+                        isKnown
+                                ? marks.outside(range, mark.offset(), mark.length())
+                                : marks.of(range),
+                        done);
     }
 
     private static int crc(Payload data) {

@@ -9,13 +9,10 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.wire.GroupMessage.ReconcileReply;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
+import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +39,9 @@ final class Members {
 
         final StoreDeadline storeDeadline = new StoreDeadline();
 
+        /** The nodes of the other secondaries. */
+        List<NodeId> otherNodes = List.of();
+
         /**
          * When it became a member. It is not declared unresponsive before it has had time to reply.
          */
@@ -56,7 +56,11 @@ final class Members {
 
     private final GroupContext group;
     private final GroupEnvironment environment;
-    private final NavigableMap<NodeId, SecondaryState> secondaries = new TreeMap<>();
+
+    /** In the order of their nodes. There are few, so a search is faster than a map. */
+    private List<SecondaryState> secondaries = List.of();
+
+    private List<NodeId> nodes = List.of();
 
     Members(GroupContext group, GroupEnvironment environment) {
         this.group = group;
@@ -69,27 +73,32 @@ final class Members {
      * @param learnerDurable the sequence number up to which a promoted learner has all entries
      */
     void update(PgConfig config, ToLongFunction<ProcessId> learnerDurable) {
-        SortedMap<NodeId, SecondaryState> former = new TreeMap<>(secondaries);
-        secondaries.clear();
+        List<SecondaryState> updated = new ArrayList<>();
         for (Member member : config.members().values()) {
             if (member.node().equals(environment.self().node())) {
                 continue;
             }
-            SecondaryState known = former.get(member.node());
+            SecondaryState known = on(member.node());
             if (known == null || !known.process.equals(member.process())) {
                 known = new SecondaryState(member.process(), environment.clock().nanos());
                 known.durable = learnerDurable.applyAsLong(member.process());
             }
-            secondaries.put(member.node(), known);
+            updated.add(known);
+        }
+        secondaries = updated;
+        nodes = updated.stream().map(member -> member.process.node()).toList();
+        for (SecondaryState member : updated) {
+            member.otherNodes =
+                    nodes.stream().filter(node -> !node.equals(member.process.node())).toList();
         }
     }
 
-    NavigableSet<NodeId> nodes() {
-        return secondaries.navigableKeySet();
+    List<NodeId> nodes() {
+        return nodes;
     }
 
-    Collection<SecondaryState> all() {
-        return secondaries.values();
+    List<SecondaryState> all() {
+        return secondaries;
     }
 
     /**
@@ -97,19 +106,24 @@ final class Members {
      * process.
      */
     @Nullable SecondaryState on(NodeId node) {
-        return secondaries.get(node);
+        for (SecondaryState member : secondaries) {
+            if (member.process.node().equals(node)) {
+                return member;
+            }
+        }
+        return null;
     }
 
-    /** Whether the process is a member and has reported no failure. */
-    boolean isHealthy(ProcessId process) {
-        SecondaryState member = secondaries.get(process.node());
-        return member != null && member.process.equals(process) && !member.failed;
+    /** Returns the process if it is a secondary and has reported no failure, else null. */
+    @Nullable SecondaryState healthy(ProcessId process) {
+        SecondaryState member = on(process.node());
+        return member != null && member.process.equals(process) && !member.failed ? member : null;
     }
 
     /** Counts the secondaries that lack an entry. */
     int lacking(long sequence) {
         int lacking = 0;
-        for (SecondaryState member : secondaries.values()) {
+        for (SecondaryState member : secondaries) {
             if (member.durable < sequence) {
                 lacking++;
             }
@@ -119,7 +133,7 @@ final class Members {
 
     /** Advances the deadlines of the secondaries that lack an entry, and resets the others'. */
     void advanceDeadlines(long sequence, long stepNanos) {
-        for (SecondaryState member : secondaries.values()) {
+        for (SecondaryState member : secondaries) {
             member.storeDeadline.advance(member.durable < sequence, stepNanos);
         }
     }
@@ -127,7 +141,7 @@ final class Members {
     /** Whether every secondary's lease is valid for at least this long. */
     boolean haveValidLeases(long forNanos) {
         long viewIndex = group.viewIndex();
-        for (SecondaryState member : secondaries.values()) {
+        for (SecondaryState member : secondaries) {
             if (!environment.leases().holds(member.process, viewIndex, forNanos)) {
                 return false;
             }
@@ -158,7 +172,7 @@ final class Members {
         return config != null
                 && (group.view().versions().active() < 4
                         || config.members().values().stream()
-                                .filter(member -> secondaries.containsKey(member.node()))
+                                .filter(member -> nodes.contains(member.node()))
                                 .allMatch(member ->
                                         environment
                                                 .leases()
@@ -167,7 +181,7 @@ final class Members {
 
     /** Whether all secondaries' devices are writable, as last reported. */
     boolean areWritable() {
-        for (SecondaryState member : secondaries.values()) {
+        for (SecondaryState member : secondaries) {
             if (!isWritable(member)) {
                 return false;
             }
@@ -180,7 +194,7 @@ final class Members {
      * are writable, and its lease has been valid for some time, which prevents flapping.
      */
     boolean canBePrimary(NodeId node, long committed, long nowNanos) {
-        SecondaryState member = secondaries.get(node);
+        SecondaryState member = on(node);
         return member != null
                 && !member.failed
                 && member.durable >= committed
@@ -201,7 +215,7 @@ final class Members {
         long leaseNanos = environment.timers().leaseNanos();
         long now = environment.clock().nanos();
         boolean mayGo = canRemoveStoppingMembers();
-        for (SecondaryState member : secondaries.values()) {
+        for (SecondaryState member : secondaries) {
             // a member that has never replied gets one lease period from the start of the term
             boolean silent =
                     environment.leases().isUnresponsive(member.process, leaseNanos)
@@ -217,7 +231,7 @@ final class Members {
                 lost.add(member.process.node());
             }
         }
-        for (SecondaryState member : secondaries.values()) {
+        for (SecondaryState member : secondaries) {
             // An isolated member may still store entries, which is better than too few members.
             if (environment.leases().hasReleased(member.process)
                     && countResponsiveBesides(member, lost) >= group.inSyncMin()
@@ -231,7 +245,7 @@ final class Members {
     /** Counts this process too. */
     private long countResponsiveBesides(SecondaryState member, Set<NodeId> lost) {
         return 1
-                + secondaries.values().stream()
+                + secondaries.stream()
                         .map(other -> other.process)
                         .filter(other ->
                                 !other.equals(member.process) && !lost.contains(other.node()))
@@ -245,7 +259,7 @@ final class Members {
      */
     private boolean canRemoveStoppingMembers() {
         int staying = 1 + secondaries.size(); // including this process
-        for (SecondaryState member : secondaries.values()) {
+        for (SecondaryState member : secondaries) {
             staying -= environment.leases().isLeaving(member.process) ? 1 : 0;
         }
         return staying >= group.inSyncMin();

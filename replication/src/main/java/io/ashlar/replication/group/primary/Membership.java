@@ -160,7 +160,9 @@ public final class Membership {
      */
     private Set<NodeId> extra(Primary primary) {
         PgConfig config = primary.config();
-        if (!isWhole(config) || !primary.hasLease()) {
+        if (config.targets().containsAll(config.members().keySet())
+                || !isWhole(config)
+                || !primary.hasLease()) {
             return Set.of();
         }
         Set<NodeId> extra = new TreeSet<>(config.members().keySet());

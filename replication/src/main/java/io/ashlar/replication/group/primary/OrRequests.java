@@ -65,11 +65,12 @@ final class OrRequests {
         for (int i = 0; i < bits.length(); i++) {
             merged[at + i] |= bits.array()[bits.offset() + i];
         }
-        primary.append(
-                LogEntry.Kind.WRITE,
-                range,
-                cipher.seal(range, Blocks.checksummed(Payload.of(merged))),
-                primary.marks().outside(range, what.offset(), bits.length()),
-                done);
+        primary.log()
+                .append(
+                        LogEntry.Kind.WRITE,
+                        range,
+                        cipher.seal(range, Blocks.checksummed(Payload.of(merged))),
+                        primary.log().marks().outside(range, what.offset(), bits.length()),
+                        done);
     }
 }

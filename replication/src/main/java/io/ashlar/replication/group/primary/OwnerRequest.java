@@ -29,6 +29,12 @@ final class OwnerRequest {
 
     boolean answered;
 
+    // Maintained by OpenRequests:
+    OpenRequests.@Nullable Wait wait;
+    OpenRequests.Access access = OpenRequests.Access.NONE;
+    @Nullable OwnerRequest previous;
+    @Nullable OwnerRequest next;
+
     /**
      * The log index of a read barrier that began after its arrival; the maximum until that ends.
      */

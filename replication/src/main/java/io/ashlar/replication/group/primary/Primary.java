@@ -8,8 +8,6 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.VolumeId;
-import io.ashlar.common.data.CompareMark;
 import io.ashlar.common.data.Payload;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.state.ControlState;
@@ -36,16 +34,11 @@ import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.wire.ForwardMessage.DataMissing;
-import io.ashlar.replication.wire.ForwardMessage.PrepareByReference;
 import io.ashlar.replication.wire.GroupMessage;
-import io.ashlar.replication.wire.GroupMessage.CommitNote;
-import io.ashlar.replication.wire.GroupMessage.Prepare;
 import io.ashlar.replication.wire.GroupMessage.PrepareAck;
 import io.ashlar.replication.wire.GroupMessage.ReconcileReply;
 import io.ashlar.replication.wire.GroupMessage.ReconcileRequest;
 import io.ashlar.replication.wire.ReconcileAfterSplit;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -56,15 +49,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One term of this process as a group's primary. It first reconciles the members. Then it numbers
- * entries, sends them to all members in parallel, and commits them in order once all members have
- * them. Callbacks that run after the term has ended find it closed. See {@link Reconciliation},
- * {@link Requests}, {@link CatchUp} for learners, and {@link MaintenanceTask} for background tasks.
- * Owned by the group's shard.
+ * One term of this process as a group's primary. It collects the members' promises, has {@link
+ * Reconciliation} make their logs agree, and then serves. {@link Replicator} has the term's log,
+ * {@link Requests} the owners' requests, {@link CatchUp} the learners, and each {@link
+ * MaintenanceTask} one kind of background work. Owned by the group's shard.
  *
  * <pre>
  *   AWAIT_PROMISES ──all members promised──▶ RECONCILING ──all named ranges committed──▶ SERVING
  * </pre>
+ *
+ * <p>The term can be closed in any state, and stays closed; callbacks that run later do nothing.
+ * Invariants:
+ *
+ * <ul>
+ *   <li>Nothing is appended in AWAIT_PROMISES, and no owner's request is executed before SERVING.
+ *   <li>{@code config} has this process as the primary of {@code primaryEpoch}, and its epoch never
+ *       falls. {@code members} has its other members.
+ *   <li>A member's {@code promise} is set only in AWAIT_PROMISES. From then on its {@code durable}
+ *       only rises.
+ * </ul>
  */
 public final class Primary implements PrimaryTerm {
     private static final Logger LOG = LoggerFactory.getLogger(Primary.class);
@@ -81,42 +84,6 @@ public final class Primary implements PrimaryTerm {
      */
     private static final int RECONCILE_BLOCKS = (1 << 20) / Sizes.BLOCK_BYTES;
 
-    /**
-     * Pending entries are resent after this many resend intervals without a reply, or immediately
-     * after a reconnect.
-     */
-    private static final int RESEND_TIMES = 4;
-
-    /**
-     * The commit point is sent by itself only after this many ticks without a new entry. Until then
-     * the next entry is likely to carry it.
-     */
-    private static final int COMMIT_NOTE_TICKS = 5;
-
-    /** An uncommitted entry. */
-    private static final class Pending {
-        final LogEntry entry;
-        final Blocks blocks;
-        final boolean cached;
-        final @Nullable Consumer<PgReply> reply;
-        final long beganNanos;
-        long storedNanos;
-        boolean stored;
-
-        Pending(
-                LogEntry entry,
-                Blocks blocks,
-                boolean cached,
-                @Nullable Consumer<PgReply> reply,
-                long beganNanos) {
-            this.entry = entry;
-            this.blocks = blocks;
-            this.cached = cached;
-            this.reply = reply;
-            this.beganNanos = beganNanos;
-        }
-    }
-
     private final PgId pg;
     private final GroupEnvironment environment;
     private final Replica replica;
@@ -132,26 +99,10 @@ public final class Primary implements PrimaryTerm {
     private final Reconciliation reconciliation;
     private final long primaryEpoch;
     private final Members members;
-    private final ArrayDeque<Pending> pending = new ArrayDeque<>();
+    private final Replicator log;
     private PgConfig config;
     private State state = State.AWAIT_PROMISES;
     private boolean closed;
-    private CompareMarks marks = CompareMarks.none();
-    private long firstSequence;
-    private long nextSequence;
-    private long committedAnnounced;
-    private long appendedNanos;
-
-    /** For the local device. */
-    private final StoreDeadline storeDeadline = new StoreDeadline();
-
-    private long tickedNanos;
-
-    /** The newest entry that some member may not have fsynced. */
-    private long cachedThrough;
-
-    /** The newest entry that was durable on all members when it was committed. */
-    private long fsyncedThrough;
 
     public Primary(
             GroupContext group,
@@ -166,8 +117,10 @@ public final class Primary implements PrimaryTerm {
         this.replica = replica;
         this.config = config;
         this.primaryEpoch = config.primaryEpoch();
-        this.appendedNanos = environment.clock().nanos();
+
         this.times = new RequestTimes(pg, environment, replica);
+        this.members = new Members(group, environment);
+        this.log = new Replicator(this, group, environment, replica, members);
         this.requests = new Requests(this, group, environment, replica);
         RangeLock gate = requests.gate();
         BlockRepair repair = requests.repair();
@@ -203,7 +156,7 @@ public final class Primary implements PrimaryTerm {
                         coding);
         this.readLeases = new ReadLeases(this, group, environment);
         this.reconciliation = new Reconciliation(this, group, replica, environment.reconciles());
-        this.members = new Members(group, environment);
+
         updateMembers();
     }
 
@@ -219,10 +172,10 @@ public final class Primary implements PrimaryTerm {
         environment.counters().primaryTerms.increment();
         readLeases.begin(config, formerSinceNanos);
         if (environment.rules().has(Rule.COMPARE_MARKS_LOGGED)) {
-            marks = CompareMarks.of(replica.log());
+            log.loadMarks();
         }
         if (!environment.rules().has(Rule.RECONCILE_FIRST)) {
-            startAfter(replica.lastSequence());
+            log.startAfter(replica.lastSequence(), false);
             state = State.SERVING;
         }
         for (Members.SecondaryState member : members.all()) {
@@ -237,7 +190,7 @@ public final class Primary implements PrimaryTerm {
      */
     public void close() {
         closed = true;
-        pending.clear();
+        log.close();
         reconciliation.close();
         requests.close();
         catchUps.close();
@@ -279,9 +232,13 @@ public final class Primary implements PrimaryTerm {
     @Override
     public void afterCommit(Runnable then) {
         if (!closed) {
-            long sequence = pending.isEmpty() ? 0 : nextSequence - 1;
-            fsync(_ -> requests.afterCommit(sequence, then));
+            long sequence = log.hasPending() ? log.nextSequence() - 1 : 0;
+            log.fsync(_ -> requests.afterCommit(sequence, then));
         }
+    }
+
+    Replicator log() {
+        return log;
     }
 
     RequestTimes times() {
@@ -318,7 +275,7 @@ public final class Primary implements PrimaryTerm {
 
     /** Whether the process is a member, has reported no failure, and its device is not avoided. */
     boolean isHealthy(ProcessId process) {
-        return members.isHealthy(process)
+        return members.healthy(process) != null
                 && !environment.slowness().get().hangs().isAvoided(config, process.node());
     }
 
@@ -347,13 +304,13 @@ public final class Primary implements PrimaryTerm {
             if (member.promise == null && state == State.AWAIT_PROMISES) {
                 requestPromise(member);
             } else {
-                resend(member);
+                log.resend(member);
             }
         }
         reconcileIfPromised();
-        tryCommit();
+        log.tryCommit();
         if (shrinks && isServing()) {
-            fsync(_ -> {});
+            log.fsync(_ -> {});
         }
     }
 
@@ -366,7 +323,7 @@ public final class Primary implements PrimaryTerm {
     /** Called after this node's view of the control state has changed. */
     public void onView(ControlState former) {
         requests.onView();
-        tryCommit();
+        log.tryCommit();
         maintenance.forEach(work -> work.onView(former));
     }
 
@@ -375,7 +332,7 @@ public final class Primary implements PrimaryTerm {
         if (isServing() && !group.handsOver()) {
             requests.resume();
         }
-        tryCommit();
+        log.tryCommit();
     }
 
     private void updateMembers() {
@@ -448,12 +405,12 @@ public final class Primary implements PrimaryTerm {
         if (!environment.rules().has(Rule.RECONCILE_ENTRIES)) {
             named.clear();
         }
-        startAfter(top);
+        log.startAfter(top, group.mayCache());
         for (Members.SecondaryState member : members.all()) {
             member.durable = top;
             member.promise = null;
         }
-        cachedThrough = group.mayCache() ? top : 0;
+
         state = State.RECONCILING;
         reconciliation.start(named);
     }
@@ -469,18 +426,13 @@ public final class Primary implements PrimaryTerm {
         }
     }
 
-    private void startAfter(long sequence) {
-        firstSequence = sequence + 1;
-        nextSequence = firstSequence;
-    }
-
     void serveIfReconciled() {
         if (!closed
                 && state == State.RECONCILING
                 && reconciliation.isAppended()
-                && pending.isEmpty()) {
+                && !log.hasPending()) {
             state = State.SERVING;
-            fsync(_ -> {}); // the in-sync set may have shrunk
+            log.fsync(_ -> {}); // the in-sync set may have shrunk
             requests.resume();
             maintenance.forEach(MaintenanceTask::onServing);
         }
@@ -488,55 +440,20 @@ public final class Primary implements PrimaryTerm {
 
     // ---- entries
 
-    /** Returns the compare marks that are valid after the newest entry. */
-    CompareMarks marks() {
-        return marks;
-    }
-
-    /**
-     * Appends an entry that rewrites a range with its current, or correct, contents: a TRIM if the
-     * layer has none of the blocks, a HIDE if all are zero, else a WRITE. Compare marks stay valid.
-     */
+    /** Compare marks stay valid. */
     @Override
     public void appendContents(BlockRange range, Blocks blocks, @Nullable Consumer<PgReply> reply) {
-        appendContents(range, blocks, marks.of(range), reply);
-    }
-
-    /**
-     * Like {@link #appendContents(BlockRange, Blocks, Consumer)}, but replaces the range's compare
-     * marks.
-     */
-    void appendContents(
-            BlockRange range,
-            Blocks blocks,
-            List<CompareMark> holding,
-            @Nullable Consumer<PgReply> reply) {
-        LogEntry.Kind kind = kindOf(range, blocks);
-        append(
-                kind,
-                range,
-                kind.hasBlocks() ? blocks : Blocks.checksummed(Payload.EMPTY),
-                holding,
-                reply);
+        log.appendContents(range, blocks, log.marks().of(range), reply);
     }
 
     @Override
     public void appendTrimOfMoved(BlockRange range) {
-        append(LogEntry.Kind.TRIM, range, Blocks.checksummed(Payload.EMPTY), marks.of(range), null);
-    }
-
-    static LogEntry.Kind kindOf(BlockRange range, Blocks blocks) {
-        if (!blocks.data().isZero()) {
-            return LogEntry.Kind.WRITE;
-        }
-        int absent = 0;
-        for (int checksum : blocks.checksums()) {
-            absent += checksum == Blocks.ABSENT ? 1 : 0;
-        }
-        if (absent == blocks.count() || range.chunk().isOfFirstLayer()) {
-            return LogEntry.Kind.TRIM;
-        }
-        return absent == 0 ? LogEntry.Kind.HIDE : LogEntry.Kind.WRITE;
+        log.append(
+                LogEntry.Kind.TRIM,
+                range,
+                Blocks.checksummed(Payload.EMPTY),
+                log.marks().of(range),
+                null);
     }
 
     @Override
@@ -545,145 +462,33 @@ public final class Primary implements PrimaryTerm {
             BlockRange range,
             Blocks blocks,
             @Nullable Consumer<PgReply> reply) {
-        append(kind, range, blocks, List.of(), reply);
+        log.append(kind, range, blocks, List.of(), reply);
     }
 
-    /**
-     * Appends an entry with compare marks.
-     *
-     * @param holding all marks that are valid for the range after the entry
-     */
-    void append(
-            LogEntry.Kind kind,
-            BlockRange range,
-            Blocks blocks,
-            List<CompareMark> holding,
-            @Nullable Consumer<PgReply> reply) {
-        append(kind, range, blocks, holding, false, null, reply);
+    @Override
+    public boolean isUncommitted(BlockRange range) {
+        return log.isUncommitted(range);
     }
 
-    /**
-     * Appends a host's write. It may be acknowledged without fsync if the volume's durability
-     * allows it and another node also has it.
-     */
-    void write(
-            LogEntry.Kind kind,
-            BlockRange range,
-            Blocks blocks,
-            List<CompareMark> holding,
-            Consumer<PgReply> reply) {
-        append(kind, range, blocks, holding, mayCache(range.chunk().volume()), null, reply);
+    @Override
+    public List<BlockRange> uncommittedRanges() {
+        return log.uncommittedRanges();
     }
 
-    /**
-     * Appends a host's write of whole blocks.
-     *
-     * @param origin the request that carried exactly these blocks, if any
-     */
-    void writeWhole(
-            BlockRange range,
-            Blocks blocks,
-            @Nullable RequestOrigin origin,
-            Consumer<PgReply> reply) {
-        boolean cached = mayCache(range.chunk().volume());
-        append(LogEntry.Kind.WRITE, range, blocks, List.of(), cached, origin, reply);
+    @Override
+    public long nextSequence() {
+        return log.nextSequence();
     }
 
-    private boolean mayCache(VolumeId volume) {
-        boolean isAlone = config.members().size() == 1 && environment.rules().has(Rule.LONE_FORCES);
-        return !isAlone && !group.mayBeAlone() && group.mayCache(volume);
-    }
-
-    /**
-     * Whether a trim of a range that was just found empty needs no entry: the finding is as valid
-     * as a read, as durable as the entry would be, and there is no compare mark to remove.
-     */
-    boolean mayOmitTrim(BlockRange range) {
-        return hasLease()
-                && !isUncommitted(range)
-                && (cachedThrough <= fsyncedThrough || mayCache(range.chunk().volume()))
-                && marks.of(range).isEmpty();
-    }
-
-    /**
-     * Replies once all committed entries are durable on every member. Appends a no-op entry that is
-     * fsynced; members persist their logs in order.
-     */
-    void fsync(Consumer<PgReply> reply) {
-        LogEntry last = replica.newest();
-        if (last == null || cachedThrough <= fsyncedThrough) {
-            reply.accept(PgReply.DONE);
-            return;
-        }
-        BlockRange range = new BlockRange(last.range().chunk(), last.range().first(), 1);
-        append(
-                LogEntry.Kind.FORCE,
-                range,
-                Blocks.checksummed(Payload.EMPTY),
-                marks.of(range),
-                !environment.rules().has(Rule.FLUSH_FORCES),
-                null,
-                _ -> reply.accept(PgReply.DONE)); // also succeeds if the group is not accepting
-        // writes
-    }
-
-    /**
-     * Numbers an entry, stores it, and sends it to members and learners. {@code reply} is called
-     * when it commits.
-     */
-    private void append(
-            LogEntry.Kind kind,
-            BlockRange range,
-            Blocks blocks,
-            List<CompareMark> holding,
-            boolean cached,
-            @Nullable RequestOrigin origin,
-            @Nullable Consumer<PgReply> reply) {
-        LogEntry entry = new LogEntry(config.epoch(), nextSequence++, kind, range, holding);
-        marks.onAppend(entry);
+    void onAppend(LogEntry entry) {
         reclaim.onAppend(entry);
-        requests.maps().onAppend(range.chunk());
-        Pending item = new Pending(entry, blocks, cached, reply, environment.clock().nanos());
-        pending.addLast(item);
-        appendedNanos = item.beganNanos;
-        group.markActive();
-        if (cached) {
-            cachedThrough = entry.sequence();
-        }
-        replica.append(
-                entry,
-                blocks,
-                cached,
-                stored -> {
-                    if (closed) {
-                        return;
-                    }
-                    if (!stored) {
-                        group.leave(String.valueOf(replica.failure()));
-                        return;
-                    }
-                    item.stored = true;
-                    item.storedNanos = environment.clock().nanos();
-                    storeDeadline.reset();
-                    times.onLocalAnswer();
-                    tryCommit();
-                });
-        Prepare prepare = prepare(item);
-        sendToMembers(prepare, origin);
-        catchUps.onAppend(prepare);
+        requests.maps().onAppend(entry.range().chunk());
     }
 
-    /** A member that sent the data itself gets a reference to its request instead. */
-    private void sendToMembers(Prepare prepare, @Nullable RequestOrigin origin) {
-        if (origin == null || !members.isHealthy(origin.process())) {
-            environment.transport().sendToAll(Lane.DATA, members.nodes(), prepare);
-            return;
-        }
-        ProcessId sender = origin.process();
-        NodeId node = sender.node();
-        environment.transport().sendToAll(Lane.DATA, members.nodes().headSet(node, false), prepare);
-        send(node, PrepareByReference.of(prepare, sender.incarnation(), origin.requestId()));
-        environment.transport().sendToAll(Lane.DATA, members.nodes().tailSet(node, false), prepare);
+    void onCommit() {
+        reconciliation.onCommit(replica.committed());
+        requests.onCommit();
+        serveIfReconciled();
     }
 
     /**
@@ -695,20 +500,8 @@ public final class Primary implements PrimaryTerm {
         if (missing.primaryEpoch() == primaryEpoch
                 && member != null
                 && member.process.equals(from)) {
-            resend(member);
+            log.resend(member);
         }
-    }
-
-    private Prepare prepare(Pending item) {
-        return new Prepare(
-                pg,
-                config.epoch(),
-                primaryEpoch,
-                firstSequence,
-                replica.committed(),
-                item.entry,
-                item.blocks,
-                item.cached);
     }
 
     public void onPrepareAck(ProcessId from, PrepareAck ack) {
@@ -727,7 +520,7 @@ public final class Primary implements PrimaryTerm {
         }
         times.onAnswerOf(from.node(), config);
         if (catchUps.onPrepareAck(from, ack)) {
-            tryCommit();
+            log.tryCommit();
             return;
         }
         Members.SecondaryState member = members.on(from.node());
@@ -743,52 +536,15 @@ public final class Primary implements PrimaryTerm {
             member.durable = ack.durable();
             member.storeDeadline.reset();
             member.sentNanos = environment.clock().nanos();
-            tryCommit();
+            log.tryCommit();
         }
     }
 
-    /**
-     * Commits, in order, the entries that all members of the current and any proposed configuration
-     * have.
-     */
-    void tryCommit() {
-        boolean committedAny = false;
-        while (!closed && !pending.isEmpty() && !readLeases.areHeldByNonMembers()) {
-            Pending head = pending.peekFirst();
-            if (!isHeld(head)) {
-                break;
-            }
-            pending.removeFirst();
-            replica.commitTo(head.entry.sequence());
-            committedAny = true;
-            if (!head.cached) {
-                fsyncedThrough = head.entry.sequence();
-            }
-            if (head.reply != null) {
-                if (head.entry.kind() != LogEntry.Kind.FORCE) {
-                    if (head.stored) {
-                        times.onCommitted(head.entry, head.beganNanos, head.storedNanos);
-                    }
-                    environment.counters().writes.increment();
-                    environment.counters().writtenBytes.add(head.blocks.data().length());
-                }
-                head.reply.accept(
-                        config.members().size() >= group.inSyncMin()
-                                ? PgReply.DONE
-                                : new PgReply.Busy(belowMinimum()));
-                times.onReplied();
-            }
-        }
-        if (committedAny && !closed) {
-            reconciliation.onCommit(replica.committed());
-            requests.onCommit();
-            serveIfReconciled();
-        }
-    }
+    // ---- what the term may do now
 
-    private boolean isHeld(Pending item) {
-        boolean counts = item.reply == null && !environment.rules().has(Rule.RECONCILE_STABLE);
-        return counts || (item.stored && isHeldByAll(item.entry.sequence()));
+    /** Whether the group has the pool's minimum of in-sync replicas. */
+    boolean hasMinimum() {
+        return 1 + members.all().size() >= group.inSyncMin();
     }
 
     String belowMinimum() {
@@ -797,41 +553,6 @@ public final class Primary implements PrimaryTerm {
                 + config.members().size()
                 + " in-sync replicas, the pool wants "
                 + group.inSyncMin();
-    }
-
-    private boolean isHeldByAll(long sequence) {
-        int missing = members.lacking(sequence);
-        for (ProcessId bound : group.boundLearners()) {
-            if (catchUps.durableOf(bound) < sequence) {
-                missing++;
-            }
-        }
-        missing += catchUps.countBlockingCommit(sequence);
-        return missing == 0 || (!environment.rules().has(Rule.ALL_MEMBERS) && missing == 1);
-    }
-
-    @Override
-    public boolean isUncommitted(BlockRange range) {
-        for (Pending item : pending) {
-            if (item.entry.range().overlaps(range)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    @Override
-    public List<BlockRange> uncommittedRanges() {
-        List<BlockRange> ranges = new ArrayList<>(pending.size());
-        for (Pending item : pending) {
-            ranges.add(item.entry.range());
-        }
-        return ranges;
-    }
-
-    @Override
-    public long nextSequence() {
-        return nextSequence;
     }
 
     /**
@@ -858,7 +579,7 @@ public final class Primary implements PrimaryTerm {
 
     @Override
     public boolean acceptsBackgroundWrites() {
-        return config.members().size() >= group.inSyncMin() && isWritable();
+        return hasMinimum() && isWritable();
     }
 
     @Override
@@ -885,24 +606,9 @@ public final class Primary implements PrimaryTerm {
         return members.lost();
     }
 
-    /**
-     * Detects members whose device has long failed to store an entry that another member has, so
-     * that they can be removed. If all members stall, none is removed.
-     *
-     * @return the reason to leave the group, if the local device is hung
-     */
+    /** See {@link Replicator#detectHungDevice}. */
     public Optional<String> detectHungDevice(long nowNanos) {
-        long stepNanos = Math.min(nowNanos - tickedNanos, 4 * environment.settings().tickNanos());
-        tickedNanos = nowNanos;
-        Pending oldest = pending.peekFirst();
-        long sequence = oldest == null ? 0 : oldest.entry.sequence();
-        boolean isStored = oldest != null && oldest.stored;
-        members.advanceDeadlines(isStored ? sequence : Long.MIN_VALUE, stepNanos);
-        boolean hasAnother = oldest != null && members.lacking(sequence) < members.all().size();
-        storeDeadline.advance(hasAnother && !isStored, stepNanos);
-        return storeDeadline.hasPassed()
-                ? Optional.of("device " + replica.device().id() + " has stopped completing writes")
-                : Optional.empty();
+        return log.detectHungDevice(nowNanos);
     }
 
     public void onTick(long nowNanos) {
@@ -918,44 +624,24 @@ public final class Primary implements PrimaryTerm {
                 if (member.promise == null) {
                     requestPromise(member);
                 }
-            } else if (!pending.isEmpty()
-                    && member.durable < pending.peekFirst().entry.sequence()
-                    && nowNanos - member.sentNanos >= RESEND_TIMES * resendNanos
-                    && !mayBeQueued(member, pending.peekFirst(), nowNanos)) {
-                resend(member);
+            } else {
+                log.resendIfOverdue(member, nowNanos);
             }
         }
-        if (replica.committed() > committedAnnounced
-                && pending.isEmpty()
-                && state == State.SERVING
-                && nowNanos - appendedNanos
-                        >= COMMIT_NOTE_TICKS * environment.settings().tickNanos()) {
-            committedAnnounced = replica.committed();
-            CommitNote note = new CommitNote(pg, config.epoch(), primaryEpoch, committedAnnounced);
-            for (Members.SecondaryState member : members.all()) {
-                send(member.process.node(), note);
-            }
+        if (state == State.SERVING) {
+            log.announceCommitIfIdle(nowNanos);
         }
         requests.onTick();
         readLeases.settle();
         catchUps.onTick(nowNanos);
-        tryCommit();
+        log.tryCommit();
         maintenance.forEach(work -> work.onTick(nowNanos));
-    }
-
-    /** Whether an entry may still be in the send queue, where copies would add to the backlog. */
-    private boolean mayBeQueued(Members.SecondaryState member, Pending item, long nowNanos) {
-        long backlogNanos = environment.transport().backlogNanos(member.process.node());
-        long ageNanos = Math.min(nowNanos - member.sentNanos, nowNanos - item.beganNanos);
-        return backlogNanos > 0
-                && ageNanos < backlogNanos + RESEND_TIMES * environment.settings().resendNanos();
     }
 
     /** Whether ticks can be skipped while all members are reachable. */
     public boolean isIdle(long nowNanos) {
         return state == State.SERVING
-                && pending.isEmpty()
-                && committedAnnounced >= replica.committed()
+                && log.isIdle()
                 && requests.isIdle()
                 && readLeases.isIdle()
                 && catchUps.count() == 0
@@ -976,18 +662,7 @@ public final class Primary implements PrimaryTerm {
         if (state == State.AWAIT_PROMISES) {
             requestPromise(member);
         } else {
-            resend(member);
-            committedAnnounced = 0;
-        }
-    }
-
-    /** Resends the entries that the member has not acknowledged. */
-    private void resend(Members.SecondaryState member) {
-        member.sentNanos = environment.clock().nanos();
-        for (Pending item : pending) {
-            if (item.entry.sequence() > member.durable) {
-                send(member.process.node(), prepare(item));
-            }
+            log.onConnected(member);
         }
     }
 

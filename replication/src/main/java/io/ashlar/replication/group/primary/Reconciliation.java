@@ -117,7 +117,7 @@ final class Reconciliation {
             piece.permit.release();
             onDamaged(piece.range);
         } else {
-            if (Primary.kindOf(piece.range, blocks).hasBlocks()) {
+            if (Replicator.kindOf(piece.range, blocks).hasBlocks()) {
                 uncommitted.addLast(new Appended(primary.nextSequence(), piece.permit));
             } else {
                 piece.permit.release(); // the entry carries no data

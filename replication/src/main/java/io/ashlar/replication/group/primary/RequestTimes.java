@@ -31,7 +31,8 @@ final class RequestTimes {
      */
     private @Nullable NodeId awaited;
 
-    private @Nullable DeviceId awaitedDevice;
+    /** The last configuration that had it as a member. */
+    private @Nullable PgConfig awaitedIn;
 
     /** The times of the entry that is being answered; 0 between entries. */
     private long deviceNanos;
@@ -49,9 +50,13 @@ final class RequestTimes {
     }
 
     void onAnswerOf(NodeId node, PgConfig config) {
-        Member member = config.members().get(node);
         awaited = node;
-        awaitedDevice = member == null ? null : member.device();
+        awaitedIn = config;
+    }
+
+    private @Nullable DeviceId awaitedDevice() {
+        Member member = awaitedIn == null ? null : awaitedIn.members().get(awaited);
+        return member == null ? null : member.device();
     }
 
     /** Called before the reply to a committed entry. */
@@ -98,7 +103,7 @@ final class RequestTimes {
                         isRead ? request.readNanos : deviceNanos,
                         isRead ? 0 : copiesNanos,
                         other == null ? environment.self().node() : other,
-                        other == null ? replica.device().id() : awaitedDevice),
+                        other == null ? replica.device().id() : awaitedDevice()),
                 nanos,
                 now);
     }

@@ -74,7 +74,7 @@ final class SnapshotRequests {
             return;
         }
         List<LayerSpan> layers = snapshot.layers(volume.id());
-        requests.beginRead(request);
+        requests.open().beginRead(request);
         requests.frozen()
                 .read(
                         layers,
@@ -89,8 +89,13 @@ final class SnapshotRequests {
                             } else if (hasChanged(List.of(read.chunk()), List.of(layers))) {
                                 requests.admit(request);
                             } else {
-                                requests.answerRead(
-                                        request, range, read.offset(), read.length(), blocks);
+                                requests.reads()
+                                        .answerRead(
+                                                request,
+                                                range,
+                                                read.offset(),
+                                                read.length(),
+                                                blocks);
                             }
                         },
                         () -> requests.finish(request, BaseBlocks.UNAVAILABLE));
@@ -216,7 +221,7 @@ final class SnapshotRequests {
             return;
         }
         List<List<LayerSpan>> layers = of.stream().map(this::layersOf).toList();
-        requests.beginRead(request);
+        requests.open().beginRead(request);
         scan.list(
                 of.getFirst().index(),
                 count,

@@ -48,6 +48,11 @@ public final class GroupContext {
     private final Runnable onActivity;
     private final @Nullable Striping striping;
     private ControlState view;
+
+    // Derived from the view, since every write needs them:
+    private @Nullable Pool pool;
+    private boolean isPoolDeleted;
+
     private long learnIds;
 
     /**
@@ -67,7 +72,8 @@ public final class GroupContext {
         this.shard = shard;
         this.proposals = proposals;
         this.view = view;
-        Pool pool = view.pools().get(id.pool());
+        this.pool = view.pools().get(id.pool());
+        this.isPoolDeleted = view.isPoolDeleted(id.pool());
         this.striping = pool == null ? null : pool.striping();
         this.onLeave = onLeave;
         this.onActivity = onActivity;
@@ -93,13 +99,19 @@ public final class GroupContext {
 
     /** Whether the pool has been split since this group was opened. */
     public boolean isSplitIn(ControlState state) {
-        Pool pool = state.pools().get(id.pool());
-        return pool != null && pool.pgCount() > groupCount();
+        Pool later = state.pools().get(id.pool());
+        return later != null && later.pgCount() > groupCount();
     }
 
     /** Installs a newer view. */
     public void onView(ControlState newer) {
         view = newer;
+        pool = newer.pools().get(id.pool());
+        isPoolDeleted = newer.isPoolDeleted(id.pool());
+    }
+
+    public boolean isPoolDeleted() {
+        return isPoolDeleted;
     }
 
     /** What has changed in the volumes between an earlier view and this one. */
@@ -184,17 +196,14 @@ public final class GroupContext {
     }
 
     public int inSyncMin() {
-        Pool pool = view.pools().get(id.pool());
         return pool == null ? Integer.MAX_VALUE : pool.inSyncMin();
     }
 
     public PoolCoding coding() {
-        Pool pool = view.pools().get(id.pool());
         return pool == null ? PoolCoding.NONE : pool.coding();
     }
 
     public FragmentInventory inventory() {
-        Pool pool = view.pools().get(id.pool());
         return pool == null ? FragmentInventory.NONE : pool.inventory();
     }
 
@@ -228,8 +237,8 @@ public final class GroupContext {
      * have.
      */
     public boolean isPlaceOf(VolumeRecord volume, long chunk) {
-        Pool pool = view.pools().get(volume.pool());
         return pool != null
+                && volume.pool() == id.pool()
                 && chunk < Limits.VOLUME_BYTES_MAX / volume.chunkBytes()
                 && volume.placementGroup(chunk, pool).equals(id);
     }
@@ -302,7 +311,6 @@ public final class GroupContext {
 
     /** Whether the pool has replicas in two sites. */
     public boolean spansSites() {
-        Pool pool = view.pools().get(id.pool());
         return pool != null && pool.layout().spansSites();
     }
 }

@@ -24,6 +24,17 @@ import org.jspecify.annotations.Nullable;
  * A group's replica on a local device, with its log in memory. A change is visible in the log
  * immediately. Its callback runs once it is durable, or cached if that is allowed. Callbacks run in
  * call order. Owned by the group's shard.
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>The log's sequence numbers rise, and only committed entries are trimmed from its head.
+ *   <li>{@code committedStored <= committed}, and the commit point moves back only when a catch-up
+ *       begins or the replica is dropped or reloaded.
+ *   <li>{@code fsyncedWrites <= cachedWrites}; they are equal if everything acknowledged is
+ *       durable.
+ *   <li>{@code inFlight} has the ranges of the writes that the device has not answered, in order.
+ * </ul>
  */
 public final class Replica {
     private static final int LOG_ENTRIES_HARD_MAX = Codec.ENTRIES_MAX / 2;
@@ -178,8 +189,8 @@ public final class Replica {
      * @param cached whether the write may complete without fsync
      */
     public void append(LogEntry entry, Blocks blocks, boolean cached, Consumer<Boolean> done) {
-        Check.invariant(
-                entry.sequence() > lastSequence(), "%s: %s after %s", pg, entry, lastSequence());
+        LogEntry last = newest();
+        Check.invariant(entry.sequence() > lastSequence(), "%s: %s after %s", pg, entry, last);
         log.add(entry);
         write(entry.range(), ops(new StoreOp.Append(pg, entry, blocks)), cached, done);
     }
@@ -222,7 +233,7 @@ public final class Replica {
     public void beginLearning(long match, LearnState state, Consumer<Boolean> done) {
         log.subList(firstAbove(match), log.size()).clear();
         learnState = state;
-        List<StoreOp> ops = ops(new StoreOp.ReplaceLog(pg, List.copyOf(log)));
+        List<StoreOp> ops = new ArrayList<>(ops(new StoreOp.ReplaceLog(pg, List.copyOf(log))));
         ops.add(new StoreOp.PutState(pg, LearnState.encode(state)));
         if (committed > match) {
             // The current primary has lost entries that were committed here, so the commit point
@@ -246,7 +257,7 @@ public final class Replica {
         log.addAll(0, former);
         learnState = null;
         committed = Math.max(committed, Math.min(committedSequence, lastSequence()));
-        List<StoreOp> ops = ops(new StoreOp.ReplaceLog(pg, former, own));
+        List<StoreOp> ops = new ArrayList<>(ops(new StoreOp.ReplaceLog(pg, former, own)));
         ops.add(new StoreOp.PutState(pg, LearnState.encode(null)));
         write(null, ops, done);
     }
@@ -314,14 +325,13 @@ public final class Replica {
         return true;
     }
 
+    /** Adds the commit point if it has changed. The device need not copy the immutable result. */
     private List<StoreOp> ops(StoreOp first) {
-        List<StoreOp> ops = new ArrayList<>(3);
-        ops.add(first);
-        if (committed > committedStored) {
-            ops.add(new StoreOp.Committed(pg, committed));
-            committedStored = committed;
+        if (committed <= committedStored) {
+            return List.of(first);
         }
-        return ops;
+        committedStored = committed;
+        return List.of(first, new StoreOp.Committed(pg, committed));
     }
 
     private void write(@Nullable BlockRange range, List<StoreOp> ops, Consumer<Boolean> done) {

@@ -44,6 +44,24 @@ import org.jspecify.annotations.Nullable;
  * without gaps. Following starts only at a {@link ReconcileRequest} or a {@link LearnStart}, never
  * in mid-stream, so the log cannot have an undetected gap. The group has already checked epochs.
  * Owned by the group's shard.
+ *
+ * <pre>
+ *   not following ──ReconcileRequest──▶ promised ──the term's first entry──▶ following
+ *         └──LearnStart──▶ learning ──LearnDone, stored──▶ caught up, and a member once promoted
+ * </pre>
+ *
+ * <p>Every state returns to "not following" with a newer term, a resignation or a change of device,
+ * and learning also with a failed copy.
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>An entry is appended only if it is from the followed primary, and its number is {@code
+ *       next}.
+ *   <li>{@code durable} is below {@code next}, and the replica has stored every entry of the term
+ *       up to it. No more than that is acknowledged.
+ *   <li>{@code learnId} is 0 exactly if the term began with a promise.
+ * </ul>
  */
 public final class Follower {
     private static final long SPACE_RETRY_NANOS_MIN = 60_000_000_000L;
@@ -236,7 +254,9 @@ public final class Follower {
             term.next = prepare.leadFirstSequence();
             term.durable = term.next - 1;
         }
-        progressNanos = environment.clock().nanos();
+        if (term.learnId != 0) {
+            progressNanos = environment.clock().nanos();
+        }
         LogEntry entry = prepare.entry();
         if (entry.sequence() != term.next || prepare.blocks().firstMismatch() >= 0) {
             acknowledge(term);

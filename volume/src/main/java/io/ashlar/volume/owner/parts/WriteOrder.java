@@ -1,9 +1,9 @@
 package io.ashlar.volume.owner.parts;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Map;
 
 /**
  * Allows one write at a time per block, in admission order (docs/protocol.md, "One write per
@@ -11,11 +11,11 @@ import java.util.TreeMap;
  */
 public final class WriteOrder {
     /** Incomplete writes by chunk, in admission order. */
-    private final SortedMap<Long, List<OwnedPart>> byChunk = new TreeMap<>();
+    private final Map<Long, List<OwnedPart>> byChunk = new HashMap<>();
 
     /** Adds a write. Returns whether it may be issued immediately. */
     public boolean add(OwnedPart part) {
-        List<OwnedPart> queue = byChunk.computeIfAbsent(part.chunk(), _ -> new ArrayList<>());
+        List<OwnedPart> queue = byChunk.computeIfAbsent(part.chunk(), _ -> new ArrayList<>(2));
         boolean isFree = isFree(queue, queue.size(), part);
         queue.add(part);
         return isFree;
