@@ -2,6 +2,7 @@ package io.ashlar.replication;
 
 import io.ashlar.common.FormatVersion;
 import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message between two nodes. Immutable: the simulation delivers the object without encoding it.
@@ -17,6 +18,11 @@ public interface PeerMessage {
      */
     default int wireVersion() {
         return FormatVersion.OLDEST.wire();
+    }
+
+    /** Its flow; null if it must stay in order with every message of the stream. */
+    default @Nullable Flow flow() {
+        return null;
     }
 
     /** Appends the body, at most {@link PeerTransport#BODY_BYTES_MAX} bytes. */

@@ -6,9 +6,9 @@ import java.util.Collection;
 
 /**
  * Messaging between the nodes of a cluster. Each pair of processes has one numbered stream per lane
- * and direction, which delivers in order and without duplicates. When a stream breaks, an unknown
- * suffix is lost. The next stream is accepted only after all messages of the previous one were
- * delivered or dropped (docs/protocol.md, "Streams"). Thread-safe.
+ * and direction, which delivers without duplicates, and in order within each {@link Flow}. When a
+ * stream breaks, an unknown suffix is lost. The next stream is accepted only after all messages of
+ * the previous one were delivered or dropped (docs/protocol.md, "Streams"). Thread-safe.
  */
 public interface PeerTransport {
     /** Largest body of a message, in bytes. */

@@ -2,6 +2,7 @@ package io.ashlar.replication.transport;
 
 import io.ashlar.common.Check;
 import io.ashlar.common.Shard;
+import io.ashlar.common.net.Bursts;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +51,11 @@ public final class EventLoopShard implements Shard {
     @Override
     public void execute(Runnable task) {
         loop.execute(new Guarded(task));
+    }
+
+    @Override
+    public void afterBurst(Runnable task) {
+        Bursts.runAfter(loop, new Guarded(task));
     }
 
     /** Runs a task immediately. For handlers that are called on the loop. */

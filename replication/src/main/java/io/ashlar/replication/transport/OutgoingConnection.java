@@ -12,7 +12,6 @@ import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,16 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutgoingConnection extends FrameDecoder {
     /** Maximum bytes written to the link per event loop iteration, for fairness. */
-    private static final int DRAIN_BYTES_MAX = 4 * 1024 * 1024;
-
-    /**
-     * How often a drain goes to the back of the loop's queue. The messages that one read or one
-     * commit causes are sent by chains of up to this many tasks.
-     */
-    private static final int DEFERRALS = 6;
-
-    /** A write of this size gains nothing from waiting for more. */
-    private static final int BATCH_BYTES = 256 * 1024;
+    private static final int DRAIN_BYTES_MAX = 1024 * 1024;
 
     /** Keepalives and ticks have the same period, so a tick may pass without one. */
     private static final int ALIVE_TICKS = 2;
@@ -164,27 +154,6 @@ final class OutgoingConnection extends FrameDecoder {
     @Override
     public void onWritable() {
         drain();
-    }
-
-    /**
-     * Drains after the tasks that are already under way, so that the messages of all groups share
-     * one socket write. It never waits for input or a timer.
-     */
-    void drainSoon() {
-        drainAfter(hello.lane() == Lane.DATA ? DEFERRALS : 0);
-    }
-
-    private void drainAfter(int deferrals) {
-        SendQueue from = queue;
-        if (deferrals == 0 || from == null || from.bytes() >= BATCH_BYTES) {
-            drain();
-            return;
-        }
-        try {
-            stream.shard().execute(() -> drainAfter(deferrals - 1));
-        } catch (RejectedExecutionException _) {
-            // The loop is stopping, and the transport has released the queue.
-        }
     }
 
     /** Writes queued frames to the link while it is writable, with one flush per batch. */

@@ -3,6 +3,8 @@ package io.ashlar.replication.transport;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
+import io.ashlar.replication.PeerMessage;
+import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.transport.frames.Hello;
 import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
@@ -67,15 +69,15 @@ final class OutgoingStream {
      * Queues a sealed frame, which the caller still owns. Returns false if it will not be sent.
      * Thread-safe.
      */
-    boolean send(ByteBuf frame) {
+    boolean send(ByteBuf frame, PeerMessage message) {
         Established now = established;
         if (now == null || PeerFrame.version(frame) > now.versionMax) {
             return false;
         }
         lane.frames().increment();
-        return switch (now.queue.offer(frame)) {
+        return switch (now.queue.offer(frame, message)) {
             case QUEUED -> true;
-            case WAKE -> runOnLoop(now.connection::drainSoon);
+            case WAKE -> wake(now.connection);
             case CLOSED -> false;
             case OVERFLOW -> {
                 long queued = lane.settings().queues().bytes();
@@ -84,6 +86,22 @@ final class OutgoingStream {
                 yield false;
             }
         };
+    }
+
+    /** The data lane drains after the loop's burst, so that all groups share one socket write. */
+    private boolean wake(OutgoingConnection open) {
+        if (lane.lane() != Lane.DATA) {
+            return runOnLoop(open::drain);
+        }
+        if (!shard().isCurrent()) {
+            return runOnLoop(() -> wake(open));
+        }
+        try {
+            shard().afterBurst(open::drain);
+            return true;
+        } catch (RejectedExecutionException _) {
+            return false; // the loop is stopping, and the transport has released the queue
+        }
     }
 
     /** See {@link io.ashlar.replication.PeerTransport#probe}. Thread-safe. */

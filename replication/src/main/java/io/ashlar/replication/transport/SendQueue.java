@@ -1,6 +1,9 @@
 package io.ashlar.replication.transport;
 
 import io.ashlar.common.Clock;
+import io.ashlar.replication.Flow;
+import io.ashlar.replication.PeerMessage;
+import io.ashlar.replication.transport.frames.FrameBacklog;
 import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -15,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Small frames are copied into shared buffers, which is cheaper than a buffer and a write for
  * each. Large ones are not copied.
+ *
+ * <p>Large frames first wait in a {@link FrameBacklog}, where volumes take turns, and so does all
+ * data while much is ready to be written. Other frames pass them, unless their flow has one there.
  */
 final class SendQueue {
     /** A queue that is longer than this has a backlog. */
@@ -23,7 +29,13 @@ final class SendQueue {
     /** Accounted per buffer in addition to its capacity, so that small buffers count too. */
     private static final int FRAME_OVERHEAD_BYTES = 256;
 
-    private static final int COPIED_BYTES_MAX = 9 * 1024;
+    static final int COPIED_BYTES_MAX = 9 * 1024;
+
+    /** A frame up to this size has no block of data. */
+    private static final int CONTROL_BYTES_MAX = 512;
+
+    /** With more than this ready to be written, small frames with data wait for their turn too. */
+    private static final int READY_BYTES_MAX = 256 * 1024;
 
     /** In a run of small frames, each buffer is this many times larger than the previous one. */
     private static final int GROWTH = 4;
@@ -42,15 +54,36 @@ final class SendQueue {
         OVERFLOW
     }
 
-    /** A buffer that joined a backlog, by the value of {@link #written} once it is written. */
-    private record Arrival(long position, long nanos) {}
+    /** A moment, which is past once all frames that were queued then have been written. */
+    private static class Mark {
+        /** The value of {@link #written} then; unknown while such a frame waits for its turn. */
+        long position = Long.MAX_VALUE;
+    }
 
-    private record Waiter(long position, Runnable task) {}
+    /** When a buffer made the queue longer than {@link #BACKLOG_BYTES}. */
+    private static final class Arrival extends Mark {
+        final long nanos;
+
+        Arrival(long nanos) {
+            this.nanos = nanos;
+        }
+    }
+
+    private static final class Waiter extends Mark {
+        final Runnable task;
+
+        Waiter(Runnable task) {
+            this.task = task;
+        }
+    }
 
     private final QueueMemory memory;
     private final Clock clock;
     private final ArrayDeque<Arrival> arrivals = new ArrayDeque<>();
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
+    private final FrameBacklog backlog = new FrameBacklog(this::makeReady);
+
+    /** Ready to be written, in this order. */
     private ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
 
     /** The last queued buffer, if it collects small frames. */
@@ -58,6 +91,9 @@ final class SendQueue {
 
     /** The cost of all buffers that were written. */
     private long written;
+
+    /** The cost of all buffers that have become ready. */
+    private long readied;
 
     /** Changed under the lock. */
     private volatile long bytes;
@@ -73,45 +109,85 @@ final class SendQueue {
     }
 
     /** Adds a sealed frame. The caller still owns it, but must not modify its body. */
-    synchronized Offer offer(ByteBuf frame) {
+    synchronized Offer offer(ByteBuf frame, PeerMessage message) {
         if (closed) {
             return Offer.CLOSED;
         }
         int length = frame.readableBytes();
-        ByteBuf last = shared;
-        if (length > COPIED_BYTES_MAX) {
-            shared = null;
-            return add(PeerFrame.share(ByteBufAllocator.DEFAULT, frame));
+        boolean isBulk =
+                length > COPIED_BYTES_MAX
+                        || (length > CONTROL_BYTES_MAX && readied - written > READY_BYTES_MAX);
+        if (isBulk || !backlog.isEmpty()) {
+            Flow flow = message.flow();
+            if (flow == null) {
+                backlog.releaseAll();
+            } else if (isBulk || backlog.has(flow)) {
+                return add(own(frame), flow);
+            }
         }
+        if (length > COPIED_BYTES_MAX) {
+            return add(own(frame), null);
+        }
+        ByteBuf last = shared;
         if (last != null && last.writableBytes() >= length) {
             last.writeBytes(frame, 0, length);
             return Offer.QUEUED;
         }
         int grown = last == null ? SHARED_BYTES_MIN : GROWTH * last.capacity();
-        int capacity = Math.clamp(grown, length, SHARED_BYTES_MAX);
-        shared =
-                ByteBufAllocator.DEFAULT
-                        .directBuffer(capacity, capacity)
-                        .writeBytes(frame, 0, length);
-        return add(shared);
+        ByteBuf next = copy(frame, Math.clamp(grown, length, SHARED_BYTES_MAX));
+        Offer offer = add(next, null);
+        shared = closed ? null : next;
+        return offer;
     }
 
-    private Offer add(ByteBuf frames) {
-        if (!memory.tryTake(bytes, cost(frames))) {
+    private static ByteBuf own(ByteBuf frame) {
+        int length = frame.readableBytes();
+        return length > COPIED_BYTES_MAX
+                ? PeerFrame.share(ByteBufAllocator.DEFAULT, frame)
+                : copy(frame, length);
+    }
+
+    private static ByteBuf copy(ByteBuf frame, int capacity) {
+        return ByteBufAllocator.DEFAULT
+                .directBuffer(capacity, capacity)
+                .writeBytes(frame, 0, frame.readableBytes());
+    }
+
+    /**
+     * @param flow in which the frames wait for their turn; null if they are ready
+     */
+    private Offer add(ByteBuf frames, @Nullable Flow flow) {
+        int cost = cost(frames);
+        if (!memory.tryTake(bytes, cost)) {
             closed = true;
             shared = null;
             frames.release();
             return Offer.OVERFLOW;
         }
-        long total = bytes + cost(frames);
+        if (flow == null) {
+            makeReady(frames);
+        } else {
+            backlog.add(frames, flow);
+        }
+        long total = bytes + cost;
         bytes = total;
         if (total > BACKLOG_BYTES) {
-            arrivals.add(new Arrival(written + total, clock.nanos()));
+            arrivals.add(placed(new Arrival(clock.nanos())));
         }
-        waiting.add(frames);
         Offer offer = awake ? Offer.QUEUED : Offer.WAKE;
         awake = true;
         return offer;
+    }
+
+    private void makeReady(ByteBuf frames) {
+        shared = null;
+        waiting.add(frames);
+        readied += cost(frames);
+    }
+
+    private <M extends Mark> M placed(M mark) {
+        backlog.afterPresent(() -> mark.position = readied);
+        return mark;
     }
 
     /**
@@ -119,6 +195,7 @@ final class SendQueue {
      * the loop again.
      */
     synchronized ArrayDeque<ByteBuf> take(ArrayDeque<ByteBuf> empty) {
+        backlog.releaseSome();
         if (waiting.isEmpty()) {
             awake = false;
             return empty;
@@ -169,7 +246,7 @@ final class SendQueue {
         if (bytes > BACKLOG_BYTES) {
             synchronized (this) {
                 if (bytes > BACKLOG_BYTES) {
-                    waiters.add(new Waiter(written + bytes, task));
+                    waiters.add(placed(new Waiter(task)));
                     return;
                 }
             }
@@ -191,6 +268,7 @@ final class SendQueue {
                 isReleased = true;
                 memory.onClosed(bytes);
             }
+            backlog.releaseAll();
             bytes = 0;
             arrivals.clear();
             due = takeWaiters(Long.MAX_VALUE);

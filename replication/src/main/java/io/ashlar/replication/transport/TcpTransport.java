@@ -7,9 +7,9 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.replication.MessageFamily;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PeerTransport;
+import io.ashlar.replication.transport.frames.FrameEncoder;
 import io.ashlar.replication.transport.frames.PeerFrame;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,19 +36,13 @@ import org.jspecify.annotations.Nullable;
  * for 5 s, or as a last resort if the queues exceed the limit of {@link QueueMemory}.
  */
 public final class TcpTransport implements PeerTransport, AutoCloseable {
-    /** Size of the table of recent body sizes, which is indexed by type modulo this size. */
-    private static final int HINTS = 256;
-
-    private static final int HINT_BYTES_MIN = 96;
-
     private final TransportSettings settings;
     private final List<EventLoopShard> dataLoops;
     private final EventLoopShard livenessLoop;
     private final InetSocketAddress dataAddress;
     private final InetSocketAddress livenessAddress;
     private final Map<Lane, List<MessageFamily>> registered = new EnumMap<>(Lane.class);
-    private final int[] bodyBytesHint =
-            new int[HINTS]; // unsynchronized on purpose: the values are only hints
+    private final FrameEncoder encoder = new FrameEncoder(SendQueue.COPIED_BYTES_MAX);
     private Set<NodeId> peers = Set.of();
     private boolean isLivenessSuspended;
     private boolean closed;
@@ -301,11 +295,11 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
         if (stream == null || !stream.isEstablished()) {
             return false;
         }
-        ByteBuf frame = encode(message);
+        ByteBuf frame = encoder.encode(message);
         try {
-            return stream.send(frame);
+            return stream.send(frame, message);
         } finally {
-            frame.release();
+            encoder.release(frame);
         }
     }
 
@@ -324,13 +318,13 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
                 }
                 OutgoingStream stream = stream(parts, lane, node);
                 if (stream != null && stream.isEstablished()) {
-                    frame = frame == null ? encode(message) : frame;
-                    stream.send(frame);
+                    frame = frame == null ? encoder.encode(message) : frame;
+                    stream.send(frame, message);
                 }
             }
         } finally {
             if (frame != null) {
-                frame.release();
+                encoder.release(frame);
             }
         }
     }
@@ -411,18 +405,6 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
             case DATA -> parts.data.get(homeOf(to)).stream(to);
             case LIVENESS -> parts.liveness.stream(to);
         };
-    }
-
-    /** Encodes on the calling thread, to offload the event loops. */
-    private ByteBuf encode(PeerMessage message) {
-        int hintAt = message.type() & (HINTS - 1);
-        ByteBuf frame =
-                PeerFrame.ofMessage(
-                        ByteBufAllocator.DEFAULT,
-                        message,
-                        Math.max(bodyBytesHint[hintAt], HINT_BYTES_MIN));
-        bodyBytesHint[hintAt] = frame.readableBytes() - PeerFrame.HEADER_BYTES;
-        return frame;
     }
 
     /** Closes all streams. Must not be called on one of the loops. */

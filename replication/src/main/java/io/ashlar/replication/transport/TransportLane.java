@@ -61,8 +61,18 @@ final class TransportLane {
     private static final int READ_BYTES_MIN = 512;
     private static final int READ_BYTES_INITIAL = 16 * 1024;
     private static final int READ_BYTES_MAX = 256 * 1024;
+
+    /** More than a host's socket gets, so that a backlog stays with the host that causes it. */
+    private static final int READS_PER_TURN = 4;
+
     private static final WriteBufferWaterMark WATERMARKS =
-            new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
+            new WriteBufferWaterMark(128 * 1024, 256 * 1024);
+
+    /**
+     * The kernel accepts no more while it has this much to send. The rest waits in the {@link
+     * SendQueue}, where a small frame can pass it. Data in flight does not count.
+     */
+    private static final long UNSENT_BYTES_MAX = 256 * 1024;
 
     private final Lane lane;
     private final TransportSettings settings;
@@ -258,8 +268,12 @@ final class TransportLane {
                         new ReadBuffers(
                                 connection,
                                 new AdaptiveRecvByteBufAllocator(
-                                        READ_BYTES_MIN, READ_BYTES_INITIAL, READ_BYTES_MAX)));
+                                                READ_BYTES_MIN, READ_BYTES_INITIAL, READ_BYTES_MAX)
+                                        .maxMessagesPerRead(READS_PER_TURN)));
         setUserTimeout(channel, true);
+        if (EventLoops.EPOLL) {
+            channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_BYTES_MAX);
+        }
     }
 
     /**

@@ -5,6 +5,7 @@ import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Wire;
+import io.ashlar.replication.Flow;
 import io.ashlar.replication.PgRequest;
 import io.netty.buffer.ByteBuf;
 
@@ -59,6 +60,11 @@ public sealed interface ForwardMessage extends GroupMessage {
             Blocks blocks = new Blocks(write.data(), write.checksums());
             return new Prepare(
                     pg, epoch, primaryEpoch, leadFirstSequence, committed, entry, blocks, cached);
+        }
+
+        @Override
+        public Flow flow() {
+            return Flow.ofGroup(pg, entry.range().chunk().volume());
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.ashlar.common.FormatVersion;
 import io.ashlar.common.PgId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.replication.Flow;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.coding.Fragment;
 import io.netty.buffer.ByteBuf;
@@ -25,6 +26,11 @@ public sealed interface FragmentMessage extends PeerMessage {
     @Override
     default int wireVersion() {
         return 6;
+    }
+
+    @Override
+    default Flow flow() {
+        return Flow.FRAGMENTS;
     }
 
     /** How a request ended. The ordinal is its code on the wire. */

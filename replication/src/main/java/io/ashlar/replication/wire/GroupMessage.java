@@ -9,6 +9,7 @@ import io.ashlar.common.FormatVersion;
 import io.ashlar.common.PgId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.replication.Flow;
 import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
@@ -45,6 +46,11 @@ public sealed interface GroupMessage extends PeerMessage
 
     PgId pg();
 
+    @Override
+    default Flow flow() {
+        return Flow.ofGroup(pg(), null);
+    }
+
     /**
      * Replicates an entry. The receiver verifies the data's checksums.
      *
@@ -65,6 +71,11 @@ public sealed interface GroupMessage extends PeerMessage
             boolean cached)
             implements GroupMessage {
         static final int TYPE = 0x0101;
+
+        @Override
+        public Flow flow() {
+            return Flow.ofGroup(pg, entry.range().chunk().volume());
+        }
 
         @Override
         public int type() {

@@ -6,6 +6,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.metadata.model.Limits;
+import io.ashlar.replication.Flow;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.SlowComponent;
 import io.netty.buffer.ByteBuf;
@@ -27,6 +28,11 @@ public sealed interface LatencyMessage extends PeerMessage {
     /** Requests a reply from one of the receiver's event loops. On the data lane. */
     record Probe(long sentNanos) implements LatencyMessage {
         static final int TYPE = 0x0211;
+
+        @Override
+        public Flow flow() {
+            return Flow.PROBES;
+        }
 
         @Override
         public int type() {
@@ -51,6 +57,11 @@ public sealed interface LatencyMessage extends PeerMessage {
      */
     record ProbeReply(long incarnation, long sentNanos) implements LatencyMessage {
         static final int TYPE = 0x0212;
+
+        @Override
+        public Flow flow() {
+            return Flow.PROBES;
+        }
 
         @Override
         public int type() {

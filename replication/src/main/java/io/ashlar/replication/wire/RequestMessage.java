@@ -11,6 +11,7 @@ import io.ashlar.common.data.CompareMark;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.replication.Flow;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
@@ -36,6 +37,11 @@ public sealed interface RequestMessage extends PeerMessage {
         public static final int LATE_READ = 0;
 
         static final int TYPE = 0x0301;
+
+        @Override
+        public Flow flow() {
+            return Flow.ofRequests(request.volume());
+        }
 
         @Override
         public int type() {
@@ -249,6 +255,13 @@ public sealed interface RequestMessage extends PeerMessage {
     record GroupResponse(long incarnation, long requestId, int attempt, Optional<PgReply> reply)
             implements RequestMessage {
         static final int TYPE = 0x0302;
+
+        @Override
+        public Flow flow() {
+            return reply.orElse(null) instanceof PgReply.Done done && done.data().length() > 0
+                    ? Flow.DATA_REPLIES
+                    : Flow.OTHER_REPLIES;
+        }
 
         @Override
         public int type() {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The simulated network between nodes: delays, stalls, one-way and two-way partitions, blocked
- * lanes, the loss of large messages, and broken streams. A stream never drops or reorders messages;
- * when it breaks, a seeded prefix of those in flight is delivered.
+ * lanes, the loss of large messages, and broken streams. A stream drops no messages, and reorders
+ * only those of different flows; when it breaks, a seeded prefix of those in flight is delivered.
  */
 public final class SimNetwork {
     /**

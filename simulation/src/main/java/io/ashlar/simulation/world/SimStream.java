@@ -1,19 +1,23 @@
 package io.ashlar.simulation.world;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.replication.Flow;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PeerTransport.Lane;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One numbered stream between two processes: ordered, without duplicates, and it can break at any
- * point.
+ * One numbered stream between two processes: ordered within each flow, without duplicates, and it
+ * can break at any point.
  */
 final class SimStream {
+    private static final double OVERTAKE_CHANCE = 0.25;
+
     private static final class Envelope {
         /** Null for the first envelope, which only confirms the stream. */
-        final @Nullable PeerMessage message;
+        @Nullable PeerMessage message;
 
         long arrivesAtNanos;
 
@@ -149,7 +153,32 @@ final class SimStream {
         arrival = Math.max(arrival, network.stalledUntil(from(), to()));
         lastArrivalNanos = Math.max(arrival, lastArrivalNanos);
         inFlight.add(new Envelope(message, lastArrivalNanos));
+        overtake();
         network.world().after(lastArrivalNanos - now, this::arrive);
+    }
+
+    /**
+     * Sometimes moves the newest message ahead of the messages of other flows, as a sender's queue
+     * does. The arrival times keep their order.
+     */
+    private void overtake() {
+        Iterator<Envelope> newestFirst = inFlight.descendingIterator();
+        Envelope place = newestFirst.next();
+        PeerMessage message = place.message;
+        Flow flow = message == null ? null : message.flow();
+        if (flow == null || !newestFirst.hasNext() || !network.random().chance(OVERTAKE_CHANCE)) {
+            return;
+        }
+        while (newestFirst.hasNext()) {
+            Envelope earlier = newestFirst.next();
+            Flow other = earlier.message == null ? null : earlier.message.flow();
+            if (other == null || other.key().equals(flow.key())) {
+                return;
+            }
+            place.message = earlier.message;
+            earlier.message = message;
+            place = earlier;
+        }
     }
 
     /** Resends the messages in flight after a partition has healed. */

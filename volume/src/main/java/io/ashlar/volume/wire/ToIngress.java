@@ -6,6 +6,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.replication.Flow;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.MoveResult;
@@ -28,6 +29,11 @@ public sealed interface ToIngress extends PeerMessage {
     record PartDone(long incarnation, long part, Payload data, int[] checksums)
             implements ToIngress {
         public static final int TYPE = 0x0410;
+
+        @Override
+        public Flow flow() {
+            return Flow.PART_REPLIES;
+        }
 
         @Override
         public int type() {

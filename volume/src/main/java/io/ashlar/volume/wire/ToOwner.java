@@ -5,6 +5,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.common.reservation.ReservationCodec;
+import io.ashlar.replication.Flow;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.volume.Reset;
 import io.netty.buffer.ByteBuf;
@@ -47,6 +48,11 @@ public sealed interface ToOwner extends PeerMessage {
             Action action)
             implements ToOwner {
         public static final int TYPE = 0x0400;
+
+        @Override
+        public Flow flow() {
+            return Flow.ofParts(volume);
+        }
 
         @Override
         public int type() {

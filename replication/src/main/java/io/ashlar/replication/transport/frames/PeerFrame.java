@@ -54,16 +54,25 @@ public final class PeerFrame {
      */
     public static ByteBuf ofMessage(
             ByteBufAllocator allocator, PeerMessage message, int bodyBytesHint) {
-        ByteBuf frame =
-                allocator.directBuffer(
-                        HEADER_BYTES + bodyBytesHint, HEADER_BYTES + PeerTransport.BODY_BYTES_MAX);
+        ByteBuf frame = allocate(allocator, bodyBytesHint);
+        encode(message, frame);
+        return frame;
+    }
+
+    static ByteBuf allocate(ByteBufAllocator allocator, int bodyBytesHint) {
+        return allocator.directBuffer(
+                HEADER_BYTES + bodyBytesHint, HEADER_BYTES + PeerTransport.BODY_BYTES_MAX);
+    }
+
+    /** Encodes into an empty buffer, which is released if that fails. */
+    static void encode(PeerMessage message, ByteBuf frame) {
         try {
             frame.writerIndex(HEADER_BYTES);
             message.encode(frame);
             seal(frame, message.wireVersion(), message.type(), message.selfCheckedBytes());
-            return frame.retain();
-        } finally {
+        } catch (RuntimeException | Error e) {
             frame.release();
+            throw e;
         }
     }
 
