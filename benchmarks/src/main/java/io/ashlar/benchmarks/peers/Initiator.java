@@ -71,9 +71,9 @@ final class Initiator {
         own(lun, new Load("fill", FILL_BYTES, 8), FILL_SECONDS_MAX);
     }
 
-    /** Reads everything twice: Ashlar puts a large read into the page cache when it repeats. */
+    /** Ashlar puts a large read into the page cache at the latest when it is read four times. */
     void fillCache(Lun lun) {
-        for (int pass = 0; pass < 2; pass++) {
+        for (int pass = 0; pass < 4; pass++) {
             own(lun, new Load("readonce", FILL_BYTES, 8), FILL_SECONDS_MAX);
         }
     }

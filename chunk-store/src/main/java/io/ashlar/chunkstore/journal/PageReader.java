@@ -91,6 +91,22 @@ public final class PageReader implements AutoCloseable {
                 .alignedSlice(PageFile.PAGE_BYTES);
     }
 
+    /**
+     * Returns false if the kernel says that none of these pages is in the page cache.
+     *
+     * @param page unsigned
+     */
+    public boolean mayBeCached(int page, int count) {
+        try {
+            return file.readDescriptors()
+                    .mayBeCached(
+                            Integer.toUnsignedLong(page) * PageFile.PAGE_BYTES,
+                            (long) count * PageFile.PAGE_BYTES);
+        } catch (IOException _) {
+            return true; // the read reports the error
+        }
+    }
+
     public void add(Extent extent) {
         queued.add(extent);
     }

@@ -1,11 +1,14 @@
 package io.ashlar.chunkstore.journal;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -28,6 +31,17 @@ record ReadDescriptors(int buffered, int direct) implements AutoCloseable {
                     "posix_fadvise",
                     FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
 
+    /** cachestat(2), from Linux 6.5. */
+    private static final long SYS_CACHESTAT = 451;
+
+    private static final int CACHESTAT_FIELDS = 5;
+    private static final MethodHandle SYSCALL =
+            Libc.function(
+                    "syscall",
+                    FunctionDescriptor.of(
+                            JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG),
+                    Linker.Option.firstVariadicArg(1));
+
     static ReadDescriptors open(Path path, boolean supportsDirectIo) throws IOException {
         int buffered = Libc.open(path, Libc.O_RDONLY);
         try (Arena arena = Arena.ofConfined()) {
@@ -47,6 +61,27 @@ record ReadDescriptors(int buffered, int direct) implements AutoCloseable {
             return new ReadDescriptors(buffered, direct);
         } catch (Throwable e) {
             Libc.close(buffered, path);
+            throw Libc.rethrown(e);
+        }
+    }
+
+    /** Returns true also if the kernel does not tell. */
+    boolean mayBeCached(long offset, long bytes) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment range = arena.allocateFrom(JAVA_LONG, offset, bytes);
+            MemorySegment counts = arena.allocate(JAVA_LONG, CACHESTAT_FIELDS);
+            long result =
+                    (long)
+                            SYSCALL.invokeExact(
+                                    arena.allocate(Libc.STATE),
+                                    SYS_CACHESTAT,
+                                    (long) buffered,
+                                    range,
+                                    counts,
+                                    0L);
+            // The first field counts the cached pages, which may be larger than ours.
+            return result != 0 || counts.get(JAVA_LONG, 0) > 0;
+        } catch (Throwable e) {
             throw Libc.rethrown(e);
         }
     }

@@ -75,6 +75,18 @@ class PageReaderTest {
         assertThat(completed).isEqualTo(2000);
     }
 
+    /** A wrong "no" would keep cached data from being used. */
+    @Test
+    void pagesThatWereJustReadMayBeCached() throws IOException {
+        try (DiskFile file = numberedFile();
+                PageReader reader = new PageReader(file, true, () -> {})) {
+            reader.add(extent(500, 16, false, () -> {}));
+            reader.drain();
+
+            assertThat(reader.mayBeCached(500, 16)).isTrue();
+        }
+    }
+
     /** A read that io_uring does not complete is repeated with pread, which reports the error. */
     @Test
     void reportsErrors() throws IOException {

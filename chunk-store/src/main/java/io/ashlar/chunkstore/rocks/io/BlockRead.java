@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** An in-progress read of a range, which collects and verifies its blocks. Not thread-safe. */
 final class BlockRead implements PackedBlocks.Found {
@@ -36,7 +37,7 @@ final class BlockRead implements PackedBlocks.Found {
     private final Consumer<BlockRead> done;
 
     /** All blocks, or a buffer for one if they are only verified. */
-    private final byte[] data;
+    private byte @Nullable [] data;
 
     private final int[] checksums;
     private final BitSet present = new BitSet();
@@ -63,7 +64,7 @@ final class BlockRead implements PackedBlocks.Found {
         this.range = range;
         this.isKept = isKept;
         this.done = done;
-        this.data = new byte[(isKept ? range.count() : 1) * Sizes.BLOCK_BYTES];
+
         this.checksums = new int[range.count()];
         if (range.chunk().isOfFirstLayer()) {
             Arrays.fill(checksums, Crc32c.OF_ZERO_BLOCK);
@@ -87,7 +88,7 @@ final class BlockRead implements PackedBlocks.Found {
                     count++;
                 }
                 if (isFirst && isKept) {
-                    bypassesCache = cache.bypassesCache(place, range.count());
+                    bypassesCache = bypassesCache(cache, i, count);
                 }
                 isFirst = false;
                 queue(i, count, bypassesCache);
@@ -98,6 +99,13 @@ final class BlockRead implements PackedBlocks.Found {
             }
             i += count;
         }
+    }
+
+    /** The first extent stands for the whole read. */
+    private boolean bypassesCache(CacheAdmission cache, int from, int count) {
+        int page = place(from);
+        return cache.bypassesCache(
+                page ^ checksum(from), range.count(), () -> scratch.pages.mayBeCached(page, count));
     }
 
     private void queue(int from, int count, boolean bypassesCache) {
@@ -153,11 +161,11 @@ final class BlockRead implements PackedBlocks.Found {
         @Override
         protected void onRead(ByteBuffer buffer, int offset) {
             for (int i = from; i < from + count; i++) {
-                int checksum = unit(i).checksum((range.first() + i) % Unit.BLOCKS);
+                int checksum = checksum(i);
                 accept(i, checksum);
                 int at = offset + (i - from) * Sizes.BLOCK_BYTES;
-                buffer.get(at, data, dataAt(i), Sizes.BLOCK_BYTES);
-                if (Crc32c.of(data, dataAt(i), Sizes.BLOCK_BYTES) != checksum) {
+                buffer.get(at, data(), dataAt(i), Sizes.BLOCK_BYTES);
+                if (Crc32c.of(data(), dataAt(i), Sizes.BLOCK_BYTES) != checksum) {
                     bad(i, "data does not match its checksum");
                 }
             }
@@ -185,6 +193,21 @@ final class BlockRead implements PackedBlocks.Found {
         return unit(i).place((range.first() + i) % Unit.BLOCKS);
     }
 
+    private int checksum(int i) {
+        return unit(i).checksum((range.first() + i) % Unit.BLOCKS);
+    }
+
+    /**
+     * Allocated on first use, so that the zeroed array is still in the CPU's cache when it is
+     * filled.
+     */
+    private byte[] data() {
+        if (data == null) {
+            data = new byte[(isKept ? range.count() : 1) * Sizes.BLOCK_BYTES];
+        }
+        return data;
+    }
+
     private int dataAt(int i) {
         return isKept ? i * Sizes.BLOCK_BYTES : 0;
     }
@@ -197,9 +220,9 @@ final class BlockRead implements PackedBlocks.Found {
     @Override
     public void block(int block, BlockRecord found, int valueBytes) {
         int i = block - range.first();
-        found.copyData(valueBytes, data, dataAt(i));
+        found.copyData(valueBytes, data(), dataAt(i));
         accept(i, found.blockChecksum());
-        String problem = found.problem(valueBytes, data, dataAt(i));
+        String problem = found.problem(valueBytes, data(), dataAt(i));
         if (!problem.isEmpty()) {
             bad(i, problem);
         }
@@ -225,7 +248,7 @@ final class BlockRead implements PackedBlocks.Found {
 
     ReadResult result() {
         return firstBad < 0
-                ? new ReadResult.Ok(new Blocks(Payload.of(data), checksums))
+                ? new ReadResult.Ok(new Blocks(Payload.of(data()), checksums))
                 : new ReadResult.Corrupt(range.chunk(), firstBad, reason);
     }
 

@@ -104,8 +104,11 @@ public final class Defragmenter {
             }
             nextNanos = clock.nanos() + moves.size() * NANOS_PER_UNIT;
         }
-        for (int i = 0; i < moves.size() && waiting.size() < WAITING_MAX; i++) {
-            waiting.add(moves.get(i).copy());
+        int count = Math.min(moves.size(), WAITING_MAX - waiting.size());
+        for (Move move : moves.subList(0, count)) {
+            Payload data = move.blocks().data();
+            boolean isMostOfTheRead = 2 * count * data.length() >= data.array().length;
+            waiting.add(isMostOfTheRead ? move : move.copy());
         }
         if (!isWriting) {
             writeWaiting();
