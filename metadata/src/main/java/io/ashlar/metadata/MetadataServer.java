@@ -405,7 +405,7 @@ public final class MetadataServer implements AutoCloseable {
 
         @Override
         public List<NodeId> voters() {
-            return engine.status().voters().stream().map(Voter::node).toList();
+            return engine.voters();
         }
     }
 

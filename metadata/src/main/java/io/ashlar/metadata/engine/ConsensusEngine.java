@@ -68,6 +68,11 @@ public interface ConsensusEngine extends AutoCloseable {
 
     EngineStatus status();
 
+    /** The voters of {@link #status}. Called with every heartbeat. */
+    default List<NodeId> voters() {
+        return status().voters().stream().map(Voter::node).toList();
+    }
+
     /** Whether this node is the leader, and has published all entries of earlier terms. */
     boolean isCaughtUpLeader();
 

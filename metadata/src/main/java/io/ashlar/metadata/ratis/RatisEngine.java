@@ -35,6 +35,7 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +96,10 @@ public final class RatisEngine implements ConsensusEngine {
     private final Join join;
 
     private volatile RatisRun run;
+    private volatile @Nullable Voters voters;
     private int wrongRoleChecks;
+
+    private record Voters(RaftConfiguration of, List<NodeId> nodes) {}
 
     private RatisEngine(
             EngineConfig config,
@@ -324,6 +328,23 @@ public final class RatisEngine implements ConsensusEngine {
     @Override
     public EngineStatus status() {
         return Statuses.of(run.division(), config.timing().electionMax(), staleLog.isStale());
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a configuration is immutable
+    public List<NodeId> voters() {
+        RaftConfiguration conf = run.division().getRaftConf();
+        Voters known = voters;
+        if (known == null || known.of != conf) {
+            known =
+                    new Voters(
+                            conf,
+                            Peers.fromRatis(conf.getCurrentPeers()).stream()
+                                    .map(Voter::node)
+                                    .toList());
+            voters = known;
+        }
+        return known.nodes;
     }
 
     @Override

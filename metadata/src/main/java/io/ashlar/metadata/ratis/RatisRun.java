@@ -6,8 +6,8 @@ import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.LeaderContact;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import io.ashlar.metadata.ratis.server.Appenders;
+import io.ashlar.metadata.ratis.server.ListenerOptions;
 import io.ashlar.metadata.ratis.server.SilentPeers;
-import io.ashlar.metadata.ratis.server.SmallSegments;
 import io.ashlar.metadata.ratis.server.StaleLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -129,7 +129,8 @@ final class RatisRun implements AutoCloseable {
                         silent.addTo(
                                 staleLog.addTo(
                                         appenders.addTo(
-                                                SmallSegments.addTo(RaftTls.parameters(config))))));
+                                                ListenerOptions.addTo(
+                                                        RaftTls.parameters(config))))));
         boolean complete = false;
         try {
             RaftServer.Division division =

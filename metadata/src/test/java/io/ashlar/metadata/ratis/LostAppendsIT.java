@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.ratis.server.SmallSegments;
+import io.ashlar.metadata.ratis.server.ListenerOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,7 +104,7 @@ class LostAppendsIT {
 
     /** So a switch port with a smaller MTU drops no append. */
     @Test
-    void connectionsToTheRaftPortUseSmallSegments() throws Exception {
+    void connectionsToTheRaftPortUseListenerOptions() throws Exception {
         group.startAll(root, 3);
         Process ss =
                 new ProcessBuilder(
@@ -123,6 +123,6 @@ class LostAppendsIT {
                                 .results()
                                 .map(mss -> Integer.parseInt(mss.group(1))))
                 .isNotEmpty()
-                .allMatch(bytes -> bytes <= SmallSegments.BYTES_MAX);
+                .allMatch(bytes -> bytes <= ListenerOptions.SEGMENT_BYTES_MAX);
     }
 }

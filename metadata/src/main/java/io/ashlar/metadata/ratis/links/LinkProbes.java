@@ -15,7 +15,8 @@ import java.util.function.Function;
  *
  * <p>A probe is a bare TCP handshake. The peer's kernel answers it, so a slow or paused peer keeps
  * its connections. An outage that fits between two probes leaves less than 2 s of backoff.
- * Thread-safe; each peer is probed on its own virtual thread.
+ * Thread-safe; each peer is probed on its own platform thread: a virtual one wakes two threads each
+ * time.
  */
 public final class LinkProbes implements AutoCloseable {
 
@@ -47,7 +48,11 @@ public final class LinkProbes implements AutoCloseable {
         for (NodeId peer : inUse) {
             threads.computeIfAbsent(
                     peer,
-                    _ -> Thread.ofVirtual().name("metadata-probe-" + peer).start(() -> run(peer)));
+                    _ ->
+                            Thread.ofPlatform()
+                                    .daemon()
+                                    .name("metadata-probe-" + peer)
+                                    .start(() -> run(peer)));
         }
     }
 

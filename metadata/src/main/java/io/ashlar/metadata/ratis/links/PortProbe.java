@@ -3,6 +3,7 @@ package io.ashlar.metadata.ratis.links;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -72,7 +73,8 @@ final class PortProbe {
     }
 
     static void connect(InetSocketAddress address, int timeoutMillis) throws IOException {
-        try (Socket socket = new Socket()) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.setSoLinger(true, 0); // close with a reset, so that the peer never accepts it
             socket.connect(address, timeoutMillis);
         }
     }
