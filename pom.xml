@@ -89,7 +89,7 @@
     <openapi-generator.version>7.27.0</openapi-generator.version>
     <record-builder.version>52</record-builder.version>
     <spotless.version>3.11.0</spotless.version>
-    <errorprone.checks>-XepDisableAllWarnings -Xep:CheckReturnValue:OFF -Xep:MissingOverride:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:StringSplitter:OFF -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:OperatorPrecedence:ERROR -Xep:DefaultCharset:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:FallThrough:ERROR</errorprone.checks>
+    <errorprone.checks>-XepDisableAllWarnings -Xep:CheckReturnValue:OFF -Xep:MissingOverride:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:StringSplitter:OFF -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:OperatorPrecedence:ERROR -Xep:DefaultCharset:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:FallThrough:ERROR -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin</errorprone.checks>
     <!-- Test classes that are older than Error Prone's check of tests and do not pass it. Do not add to the list. -->
     <errorprone.exempt>AllocationLength|CodecPropertyTest|CommandSetTest|EveryVerbIT|FakeTransport|FormerLogTest|Front|FuzzedUnits|ImagesIT|LayersTest|LogTailTest|PacedWritingTest|ParameterListFuzz|PduStreamTest|ProcessFailureIT|RatisEngineIT|RequestWriter|ReservationTest|ReserveCommandsTest|Samples|SgPersistIT|TestCuOutput|VerifyingLoadTest</errorprone.exempt>
 

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
 
 /**
- * An operation with its arguments, from {@link Api}. It says nothing of nodes, tokens or retries.
+ * An operation with its arguments, from {@link Api}. The client chooses the node, the token and any
+ * retries.
  *
  * @param <T> the body of a successful response
  * @param path URL-encoded, without the query

@@ -2,8 +2,8 @@
 # requests (Api) and the server's routes (Routes). ContractTest in cli compares it with the verbs of the ashlar command.
 #
 # x-ashlar-handler says how a node serves an operation. It is left out of the document that nodes serve.
-#   call: a method below Operations, which takes the path parameters, the body and the query parameters, in this
-#     order. Without it, the route is a hand-written method in Handlers, with the name of the operationId.
+#   call: a method below Operations, such as storage.volumes.rename. It takes the path parameters, the body and the
+#     query parameters, in this order. Without it, the route is the method in Handlers with the operationId's name.
 #   caller: true passes the Caller as the last argument.
 #   secret: true keeps the response out of caches and of the control state.
 #   direct: true bypasses Changes: the request needs no leader, has no dry run, and its handler writes any audit entry.
@@ -15,6 +15,7 @@
 # x-ashlar-projects: true admits tokens that are limited to a project. The handler then sees only that
 # project's part of the control state, and must filter whatever else it reads; see ProjectIsolationTest.
 # x-ashlar-secret: true keeps a schema's values out of logs.
+# x-ashlar-builder: true gives a record builder() and toBuilder(). It is not served.
 # x-ashlar-keys is the type of a map's keys, Integer or UUID, if they are not free text.
 openapi: 3.1.0
 info:
@@ -69,7 +70,7 @@ paths:
   /v1/status:
     get:
       operationId: showStatus
-      x-ashlar-handler: {call: cluster.status}
+      x-ashlar-handler: {call: cluster.status.status}
       tags: [cluster]
       summary: Cluster status; also available without a Raft leader.
       description: >-
@@ -84,7 +85,7 @@ paths:
   /v1/health:
     get:
       operationId: showHealth
-      x-ashlar-handler: {call: health.report}
+      x-ashlar-handler: {call: monitoring.health.report}
       tags: [cluster]
       summary: Health conditions and mutes; also available without a Raft leader.
       description: >-
@@ -99,7 +100,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: muteHealth
-      x-ashlar-handler: {call: health.mute}
+      x-ashlar-handler: {call: monitoring.health.mute}
       tags: [cluster]
       summary: Mute a condition for a time, whether or not it is present now.
       description: >-
@@ -117,7 +118,7 @@ paths:
         - {$ref: '#/components/parameters/DryRun'}
         - {name: subject, in: query, description: 'The subject that the mute names, if it names one', schema: {type: string}}
       operationId: unmuteHealth
-      x-ashlar-handler: {call: health.unmute}
+      x-ashlar-handler: {call: monitoring.health.unmute}
       tags: [cluster]
       summary: End a mute.
       x-ashlar-audit: unmuted {code}
@@ -129,7 +130,7 @@ paths:
   /v1/channels:
     get:
       operationId: listChannels
-      x-ashlar-handler: {call: channels.list}
+      x-ashlar-handler: {call: monitoring.channels.list}
       tags: [cluster]
       summary: The notification channels, without their secrets.
       x-ashlar-role: viewer
@@ -142,7 +143,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setChannel
-      x-ashlar-handler: {call: channels.set}
+      x-ashlar-handler: {call: monitoring.channels.set}
       tags: [cluster]
       summary: Send changes in health to e-mail addresses or a webhook.
       description: >-
@@ -158,7 +159,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteChannel
-      x-ashlar-handler: {call: channels.delete}
+      x-ashlar-handler: {call: monitoring.channels.delete}
       tags: [cluster]
       summary: Remove a notification channel.
       x-ashlar-audit: removed notification channel {channel}
@@ -172,7 +173,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: testChannel
-      x-ashlar-handler: {call: channels.test}
+      x-ashlar-handler: {call: monitoring.channels.test}
       tags: [cluster]
       summary: Send a test message from this node.
       x-ashlar-audit: tested notification channel {channel}
@@ -209,7 +210,7 @@ paths:
   /v1/local:
     get:
       operationId: showLocal
-      x-ashlar-handler: {call: cluster.local}
+      x-ashlar-handler: {call: cluster.status.local}
       tags: [nodes]
       summary: This node's own status. For use by other nodes.
       x-ashlar-role: viewer
@@ -220,7 +221,7 @@ paths:
   /v1/capacity:
     get:
       operationId: showCapacity
-      x-ashlar-handler: {call: capacity.all}
+      x-ashlar-handler: {call: cluster.capacity.all}
       tags: [cluster]
       summary: Capacity per pool and failure domain, with a forecast.
       description: >-
@@ -237,7 +238,7 @@ paths:
   /v1/local/capacity:
     get:
       operationId: showLocalCapacity
-      x-ashlar-handler: {call: capacity.local}
+      x-ashlar-handler: {call: cluster.capacity.local}
       tags: [nodes]
       summary: Usage and growth of this node's devices. For use by other nodes.
       x-ashlar-role: viewer
@@ -268,7 +269,7 @@ paths:
   /v1/events:
     get:
       operationId: listEvents
-      x-ashlar-handler: {call: health.events}
+      x-ashlar-handler: {call: monitoring.health.events}
       tags: [cluster]
       summary: When health conditions began and ended, oldest first; also available without a Raft leader.
       description: The cluster keeps 1024 events, and records none before format version 2.
@@ -292,7 +293,7 @@ paths:
   /v1/nodes:
     get:
       operationId: listNodes
-      x-ashlar-handler: {call: cluster.nodes, numbered: id}
+      x-ashlar-handler: {call: cluster.status.nodes, numbered: id}
       tags: [nodes]
       summary: All nodes, ordered by id.
       x-ashlar-role: viewer
@@ -306,7 +307,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Node'}]
     get:
       operationId: showNode
-      x-ashlar-handler: {call: cluster.node}
+      x-ashlar-handler: {call: cluster.status.node}
       tags: [nodes]
       summary: One node.
       x-ashlar-role: viewer
@@ -323,7 +324,7 @@ paths:
           description: Give up its fragments, even if they cannot be rebuilt. Needs format version 4.
           schema: {type: boolean}
       operationId: removeNode
-      x-ashlar-handler: {call: nodes.remove}
+      x-ashlar-handler: {call: cluster.nodes.remove}
       tags: [nodes]
       summary: Remove an empty, stopped node. A voter's vote moves to another node.
       description: >-
@@ -341,7 +342,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setNodeState
-      x-ashlar-handler: {call: nodes.setState}
+      x-ashlar-handler: {call: cluster.nodes.setState}
       tags: [nodes]
       summary: Cordon, drain or reactivate a node.
       description: >-
@@ -358,7 +359,7 @@ paths:
   /v1/ok-to-stop:
     get:
       operationId: checkStop
-      x-ashlar-handler: {call: stopChecks.check}
+      x-ashlar-handler: {call: cluster.stopChecks.check}
       tags: [nodes]
       summary: Whether nodes can be stopped together now.
       description: >-
@@ -376,7 +377,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: replaceNode
-      x-ashlar-handler: {call: nodes.replace}
+      x-ashlar-handler: {call: cluster.nodes.replace}
       tags: [nodes]
       summary: Drain a node, and move its replicas and its vote to a replacement.
       description: >-
@@ -394,7 +395,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setNode
-      x-ashlar-handler: {call: nodes.set}
+      x-ashlar-handler: {call: cluster.nodes.set}
       tags: [nodes]
       summary: Set a node's weight or failure domain.
       description: >-
@@ -415,7 +416,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setDeviceState
-      x-ashlar-handler: {call: devices.setState}
+      x-ashlar-handler: {call: cluster.devices.setState}
       tags: [nodes]
       summary: Start or end the drain of a device.
       description: >-
@@ -436,7 +437,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setDevice
-      x-ashlar-handler: {call: devices.set}
+      x-ashlar-handler: {call: cluster.devices.set}
       tags: [nodes]
       summary: Set the class of a device.
       description: Replicas and fragments of pools that need another class leave it. Needs format version 3.
@@ -472,7 +473,7 @@ paths:
   /v1/pools:
     get:
       operationId: listPools
-      x-ashlar-handler: {call: pools.list, numbered: id}
+      x-ashlar-handler: {call: cluster.pools.list, numbered: id}
       tags: [pools]
       summary: All pools.
       x-ashlar-role: viewer
@@ -485,7 +486,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createPool
-      x-ashlar-handler: {call: pools.create}
+      x-ashlar-handler: {call: cluster.pools.create}
       tags: [pools]
       summary: Create a pool with its placement groups.
       description: >-
@@ -501,7 +502,7 @@ paths:
     parameters: [{name: pool, in: path, required: true, description: Name of a pool, schema: {type: string}}]
     get:
       operationId: showPool
-      x-ashlar-handler: {call: pools.show}
+      x-ashlar-handler: {call: cluster.pools.show}
       tags: [pools]
       summary: One pool.
       x-ashlar-role: viewer
@@ -513,7 +514,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deletePool
-      x-ashlar-handler: {call: pools.delete}
+      x-ashlar-handler: {call: cluster.pools.delete}
       tags: [pools]
       summary: Delete a pool that has no volumes, including those in the trash.
       description: >-
@@ -529,7 +530,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setPool
-      x-ashlar-handler: {call: pools.set}
+      x-ashlar-handler: {call: cluster.pools.set}
       tags: [pools]
       summary: Change a pool's compression, replicas, erasure code or number of placement groups.
       description: >-
@@ -548,7 +549,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: limitPool
-      x-ashlar-handler: {call: qos.limitPool}
+      x-ashlar-handler: {call: storage.qos.limitPool}
       tags: [pools]
       summary: Set QoS limits that all volumes of a pool share.
       x-ashlar-audit: set the QoS limits of pool {pool}
@@ -561,7 +562,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: freePool
-      x-ashlar-handler: {call: qos.freePool}
+      x-ashlar-handler: {call: storage.qos.freePool}
       tags: [pools]
       summary: Remove a pool's QoS limits.
       x-ashlar-audit: removed the QoS limits of pool {pool}
@@ -575,7 +576,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setPoolLatency
-      x-ashlar-handler: {call: qos.setLatency}
+      x-ashlar-handler: {call: storage.qos.setLatency}
       tags: [pools]
       summary: Set or remove a pool's latency target.
       description: >-
@@ -591,7 +592,7 @@ paths:
   /v1/placement-groups:
     get:
       operationId: listPlacementGroups
-      x-ashlar-handler: {call: cluster.groups, named: id}
+      x-ashlar-handler: {call: cluster.status.groups, named: id}
       tags: [pools]
       summary: All placement groups with their members and health.
       x-ashlar-role: viewer
@@ -608,7 +609,7 @@ paths:
       - {name: blocks, in: query, description: 'Whether to count stored blocks, which takes about twice as long', schema: {type: boolean}}
     get:
       operationId: digestPlacementGroup
-      x-ashlar-handler: {call: digests.digests}
+      x-ashlar-handler: {call: cluster.digests.digests}
       tags: [pools]
       summary: Digests of this node's replica of a group's chunks, for comparing replicas.
       description: >-
@@ -622,7 +623,7 @@ paths:
   /v1/scrub:
     get:
       operationId: showScrubs
-      x-ashlar-handler: {call: scrubs.state}
+      x-ashlar-handler: {call: cluster.scrubs.state}
       tags: [jobs]
       summary: Scrub progress and findings, from the nodes that respond.
       description: >-
@@ -637,7 +638,7 @@ paths:
   /v1/jobs:
     get:
       operationId: listJobs
-      x-ashlar-handler: {call: jobs.list, numbered: id}
+      x-ashlar-handler: {call: cluster.jobs.list, numbered: id}
       tags: [jobs]
       summary: All open jobs, and recently ended ones.
       description: >-
@@ -653,7 +654,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: startJob
-      x-ashlar-handler: {call: jobs.start}
+      x-ashlar-handler: {call: cluster.jobs.start}
       tags: [jobs]
       summary: Start a job.
       description: >-
@@ -674,7 +675,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Job'}]
     get:
       operationId: showJob
-      x-ashlar-handler: {call: jobs.show}
+      x-ashlar-handler: {call: cluster.jobs.show}
       tags: [jobs]
       summary: One job.
       description: >-
@@ -691,7 +692,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: pauseJob
-      x-ashlar-handler: {call: jobs.pause}
+      x-ashlar-handler: {call: cluster.jobs.pause}
       tags: [jobs]
       summary: Pause a job, so that it starts no new work.
       description: >-
@@ -709,7 +710,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: resumeJob
-      x-ashlar-handler: {call: jobs.resume}
+      x-ashlar-handler: {call: cluster.jobs.resume}
       tags: [jobs]
       summary: Resume a paused job.
       x-ashlar-audit: resumed job {job}
@@ -724,7 +725,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cancelJob
-      x-ashlar-handler: {call: jobs.cancel}
+      x-ashlar-handler: {call: cluster.jobs.cancel}
       tags: [jobs]
       summary: Cancel a job; completed work is not undone.
       description: >-
@@ -742,7 +743,7 @@ paths:
   /v1/settings:
     get:
       operationId: showSettings
-      x-ashlar-handler: {call: settings.show}
+      x-ashlar-handler: {call: cluster.settings.show}
       tags: [cluster]
       summary: Cluster-wide settings.
       x-ashlar-role: viewer
@@ -754,7 +755,7 @@ paths:
     patch:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: changeSettings
-      x-ashlar-handler: {call: settings.change}
+      x-ashlar-handler: {call: cluster.settings.change}
       tags: [cluster]
       summary: Change the given settings, with immediate effect.
       description: >-
@@ -772,7 +773,7 @@ paths:
   /v1/volumes:
     get:
       operationId: listVolumes
-      x-ashlar-handler: {call: volumes.list, numbered: id}
+      x-ashlar-handler: {call: storage.volumes.list, numbered: id}
       tags: [volumes]
       summary: All volumes, except those in the trash.
       x-ashlar-role: viewer
@@ -785,7 +786,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createVolume
-      x-ashlar-handler: {call: volumes.createOrFind}
+      x-ashlar-handler: {call: storage.volumes.createOrFind}
       tags: [volumes]
       summary: Create a volume.
       description: >-
@@ -803,7 +804,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     get:
       operationId: showVolume
-      x-ashlar-handler: {call: volumes.show}
+      x-ashlar-handler: {call: storage.volumes.show}
       tags: [volumes]
       summary: One volume, with its placement on the nodes.
       description: >-
@@ -838,7 +839,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: now, in: query, description: Bypass the trash, schema: {type: boolean}}, {name: defer, in: query, description: 'Delete it permanently even if it has snapshots or clones; they stay usable, and its name is free', schema: {type: boolean}}, {name: ifUnmapped, in: query, description: Fail with in_use if the volume has a mapping, schema: {type: boolean}}]
       operationId: deleteVolume
-      x-ashlar-handler: {call: volumes.delete}
+      x-ashlar-handler: {call: storage.volumes.delete}
       tags: [volumes]
       summary: Move a volume to the trash, where no host sees it; with now, delete it immediately.
       description: >-
@@ -856,7 +857,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setVolume
-      x-ashlar-handler: {call: durability.set}
+      x-ashlar-handler: {call: storage.durability.set}
       tags: [volumes]
       summary: Raise a volume's durability, online.
       description: >-
@@ -875,7 +876,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: renameVolume
-      x-ashlar-handler: {call: volumes.rename}
+      x-ashlar-handler: {call: storage.volumes.rename}
       tags: [volumes]
       summary: Rename a volume; hosts are not affected.
       x-ashlar-audit: renamed volume {volume} to {name}
@@ -891,7 +892,7 @@ paths:
     patch:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: labelVolume
-      x-ashlar-handler: {call: volumes.label}
+      x-ashlar-handler: {call: storage.volumes.label}
       tags: [volumes]
       summary: Set and remove a volume's labels.
       description: >-
@@ -907,7 +908,7 @@ paths:
   /v1/deleted-volumes:
     get:
       operationId: listDeletedVolumes
-      x-ashlar-handler: {call: trash.listDeleted, numbered: id}
+      x-ashlar-handler: {call: storage.trash.listDeleted, numbered: id}
       tags: [volumes]
       summary: Volumes that were deleted with defer, and that snapshots or clones still need.
       x-ashlar-role: viewer
@@ -920,7 +921,7 @@ paths:
   /v1/trash:
     get:
       operationId: listTrash
-      x-ashlar-handler: {call: trash.list, numbered: id}
+      x-ashlar-handler: {call: storage.trash.list, numbered: id}
       tags: [volumes]
       summary: Deleted volumes that can be restored.
       description: >-
@@ -939,7 +940,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: purgeVolume
-      x-ashlar-handler: {call: trash.purge}
+      x-ashlar-handler: {call: storage.trash.purge}
       tags: [volumes]
       summary: Permanently delete a volume in the trash.
       x-ashlar-audit: purged volume {volume} from the trash
@@ -954,7 +955,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: restoreVolume
-      x-ashlar-handler: {call: trash.restore}
+      x-ashlar-handler: {call: storage.trash.restore}
       tags: [volumes]
       summary: Restore a volume from the trash.
       description: >-
@@ -974,7 +975,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: clearReservations
-      x-ashlar-handler: {call: volumes.clearReservations}
+      x-ashlar-handler: {call: storage.volumes.clearReservations}
       tags: [volumes]
       summary: Remove all registrations and the reservation, regardless of the holder.
       description: >-
@@ -991,7 +992,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: clearWriteProtection
-      x-ashlar-handler: {call: volumes.clearProtection}
+      x-ashlar-handler: {call: storage.volumes.clearProtection}
       tags: [volumes]
       summary: Clear write protection that a host has set on a volume.
       description: >-
@@ -1009,7 +1010,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: mapVolumeToEveryHost
-      x-ashlar-handler: {call: hosts.mapToEvery}
+      x-ashlar-handler: {call: storage.hosts.mapToEvery}
       tags: [hosts]
       summary: Map a volume to every host, known or not.
       description: >-
@@ -1024,7 +1025,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: unmapVolumeFromEveryHost
-      x-ashlar-handler: {call: hosts.unmapFromEvery}
+      x-ashlar-handler: {call: storage.hosts.unmapFromEvery}
       tags: [hosts]
       summary: Remove a volume's any-host mapping, so that it can be mapped to individual hosts.
       x-ashlar-audit: unmapped volume {volume} from any host
@@ -1039,7 +1040,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}]
       operationId: moveVolume
-      x-ashlar-handler: {call: owners.move}
+      x-ashlar-handler: {call: storage.owners.move}
       tags: [volumes]
       summary: Move a volume's ownership to another node, without I/O errors for hosts.
       description: >-
@@ -1058,7 +1059,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     get:
       operationId: showUsedSpace
-      x-ashlar-handler: {call: contents.usedSpace}
+      x-ashlar-handler: {call: storage.contents.usedSpace}
       tags: [volumes]
       summary: >-
         Allocated space in one range of a volume. Counts one replica, and includes data shared with
@@ -1076,7 +1077,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     get:
       operationId: showFenceProof
-      x-ashlar-handler: {call: owners.proof}
+      x-ashlar-handler: {call: storage.owners.proof}
       tags: [volumes]
       summary: A volume's fence certificates, as far as nodes still have them.
       description: >-
@@ -1094,7 +1095,7 @@ paths:
     parameters: [{name: id, in: path, required: true, description: Id of a volume, schema: {type: integer, format: int64}}]
     get:
       operationId: showLocalFenceProof
-      x-ashlar-handler: {call: owners.localProof}
+      x-ashlar-handler: {call: storage.owners.localProof}
       tags: [volumes]
       summary: This node's own fence certificates. For use by other nodes.
       x-ashlar-role: viewer
@@ -1107,7 +1108,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: limitVolume
-      x-ashlar-handler: {call: qos.limitVolume}
+      x-ashlar-handler: {call: storage.qos.limitVolume}
       tags: [volumes]
       summary: Set a volume's QoS limits.
       description: >-
@@ -1123,7 +1124,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: freeVolume
-      x-ashlar-handler: {call: qos.freeVolume}
+      x-ashlar-handler: {call: storage.qos.freeVolume}
       tags: [volumes]
       summary: Remove a volume's QoS limits.
       x-ashlar-audit: removed the QoS limits of volume {volume}
@@ -1138,7 +1139,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: prioritizeVolume
-      x-ashlar-handler: {call: qos.prioritize}
+      x-ashlar-handler: {call: storage.qos.prioritize}
       tags: [volumes]
       summary: Set a volume's weight and reserved rate.
       description: >-
@@ -1156,7 +1157,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/Seconds'}]
       operationId: showStatistics
-      x-ashlar-handler: {call: statistics.volume}
+      x-ashlar-handler: {call: monitoring.statistics.volume}
       tags: [volumes]
       summary: Current I/O statistics of a volume.
       description: >-
@@ -1172,7 +1173,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/Seconds'}]
       operationId: listStatistics
-      x-ashlar-handler: {call: statistics.all}
+      x-ashlar-handler: {call: monitoring.statistics.all}
       tags: [volumes]
       summary: Current I/O statistics of all volumes, and of the nodes as their owners.
       x-ashlar-role: viewer
@@ -1187,7 +1188,7 @@ paths:
         - {name: seconds, in: query, description: 'How far to look back; default 60', schema: {type: integer, minimum: 1, maximum: 900, default: 60}}
         - {name: rows, in: query, description: 'How many commands; default 20', schema: {type: integer, minimum: 1, maximum: 500, default: 20}}
       operationId: listSlowestCommands
-      x-ashlar-handler: {call: slowest.slowest}
+      x-ashlar-handler: {call: monitoring.slowest.slowest}
       tags: [volumes]
       summary: The slowest recent commands of hosts, with their latency by stage.
       x-ashlar-role: viewer
@@ -1198,7 +1199,7 @@ paths:
   /v1/local/quorum:
     get:
       operationId: showLocalQuorum
-      x-ashlar-handler: {call: notifier.quorumReport}
+      x-ashlar-handler: {call: monitoring.notifier.quorumReport}
       tags: [cluster]
       summary: When this node last had no leader, and which channels were told. For use by other nodes.
       x-ashlar-role: viewer
@@ -1209,7 +1210,7 @@ paths:
   /v1/local/slowest:
     get:
       operationId: showLocalSlowestCommands
-      x-ashlar-handler: {call: slowest.local}
+      x-ashlar-handler: {call: monitoring.slowest.local}
       tags: [volumes]
       summary: This node's slowest recent steps of commands. For use by other nodes.
       x-ashlar-role: viewer
@@ -1221,7 +1222,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/HistoryStep'}, {$ref: '#/components/parameters/HistorySteps'}, {$ref: '#/components/parameters/HistorySkip'}]
       operationId: showHistory
-      x-ashlar-handler: {call: history.cluster}
+      x-ashlar-handler: {call: monitoring.history.cluster}
       tags: [cluster]
       summary: Past I/O of all volumes.
       description: >-
@@ -1237,7 +1238,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/HistoryStep'}, {$ref: '#/components/parameters/HistorySteps'}, {$ref: '#/components/parameters/HistorySkip'}]
       operationId: showPoolHistory
-      x-ashlar-handler: {call: history.pool}
+      x-ashlar-handler: {call: monitoring.history.pool}
       tags: [pools]
       summary: Past I/O of the volumes that were in a pool.
       x-ashlar-role: viewer
@@ -1250,7 +1251,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/HistoryStep'}, {$ref: '#/components/parameters/HistorySteps'}, {$ref: '#/components/parameters/HistorySkip'}]
       operationId: showVolumeHistory
-      x-ashlar-handler: {call: history.volume}
+      x-ashlar-handler: {call: monitoring.history.volume}
       tags: [volumes]
       summary: Past I/O of a volume.
       x-ashlar-role: viewer
@@ -1263,7 +1264,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/HistoryStep'}, {$ref: '#/components/parameters/HistorySteps'}, {$ref: '#/components/parameters/HistorySkip'}]
       operationId: showCapacityHistory
-      x-ashlar-handler: {call: history.capacity}
+      x-ashlar-handler: {call: monitoring.history.capacity}
       tags: [cluster]
       summary: Past raw capacity and usage.
       x-ashlar-role: viewer
@@ -1280,7 +1281,7 @@ paths:
         - {$ref: '#/components/parameters/HistoryStep'}
         - {$ref: '#/components/parameters/HistorySteps'}
       operationId: showLocalHistory
-      x-ashlar-handler: {call: history.local}
+      x-ashlar-handler: {call: monitoring.history.local}
       tags: [cluster]
       summary: What this node has recorded of one series. For use by other nodes.
       x-ashlar-role: viewer
@@ -1292,7 +1293,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     get:
       operationId: showProtection
-      x-ashlar-handler: {call: protection.of}
+      x-ashlar-handler: {call: backup.protection.of}
       tags: [volumes]
       summary: A volume's newest snapshot, backups and mirror point.
       description: >-
@@ -1307,7 +1308,7 @@ paths:
     get:
       parameters: [{name: brief, in: query, description: 'Count all commands in bucket 0, and leave out stages and unused volumes', schema: {type: boolean}}]
       operationId: showLocalStatistics
-      x-ashlar-handler: {call: statistics.local}
+      x-ashlar-handler: {call: monitoring.statistics.local}
       tags: [volumes]
       summary: This process's I/O counters as an owner. For use by other nodes.
       x-ashlar-role: viewer
@@ -1331,7 +1332,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createSnapshot
-      x-ashlar-handler: {call: snapshots.createOrFind}
+      x-ashlar-handler: {call: storage.snapshots.createOrFind}
       tags: [snapshots]
       summary: Take snapshots of one or more volumes, at a single point in time.
       description: >-
@@ -1350,7 +1351,7 @@ paths:
   /v1/schedules:
     get:
       operationId: listSchedules
-      x-ashlar-handler: {call: schedules.list, named: name}
+      x-ashlar-handler: {call: storage.schedules.list, named: name}
       tags: [snapshots]
       summary: Snapshot schedules.
       x-ashlar-role: viewer
@@ -1365,7 +1366,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setSchedule
-      x-ashlar-handler: {call: schedules.set}
+      x-ashlar-handler: {call: storage.schedules.set}
       tags: [snapshots]
       summary: Create or change a schedule.
       description: >-
@@ -1384,7 +1385,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteSchedule
-      x-ashlar-handler: {call: schedules.delete}
+      x-ashlar-handler: {call: storage.schedules.delete}
       tags: [snapshots]
       summary: Delete a schedule; its snapshots are kept.
       x-ashlar-audit: deleted snapshot schedule {schedule}
@@ -1397,7 +1398,7 @@ paths:
   /v1/backup-repositories:
     get:
       operationId: listBackupRepositories
-      x-ashlar-handler: {call: repositories.list, named: name}
+      x-ashlar-handler: {call: backup.repositories.list, named: name}
       tags: [backups]
       summary: Backup repositories.
       x-ashlar-role: viewer
@@ -1411,7 +1412,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setBackupRepository
-      x-ashlar-handler: {call: repositories.set}
+      x-ashlar-handler: {call: backup.repositories.set}
       tags: [backups]
       summary: Add a repository, or change its address or credentials.
       description: >-
@@ -1427,7 +1428,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: removeBackupRepository
-      x-ashlar-handler: {call: repositories.delete}
+      x-ashlar-handler: {call: backup.repositories.delete}
       tags: [backups]
       summary: Remove a repository that is not in use; its backups are kept.
       x-ashlar-audit: removed backup repository {repository}
@@ -1440,7 +1441,7 @@ paths:
     parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
     get:
       operationId: listVolumeBackups
-      x-ashlar-handler: {call: backups.backups}
+      x-ashlar-handler: {call: backup.backups.backups}
       tags: [backups]
       summary: The retained backups in a repository, oldest first.
       description: It leaves out unreadable series, which the list of series names.
@@ -1459,7 +1460,7 @@ paths:
         - $ref: '#/components/parameters/DryRun'
         - {name: force, in: query, description: 'Even if a restore from it began within the last week', schema: {type: boolean}}
       operationId: deleteVolumeBackup
-      x-ashlar-handler: {call: backups.deleteBackup}
+      x-ashlar-handler: {call: backup.backups.deleteBackup}
       tags: [backups]
       summary: Delete a backup, and free its space.
       description: >-
@@ -1474,7 +1475,7 @@ paths:
     parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
     get:
       operationId: listBackupSeries
-      x-ashlar-handler: {call: backups.series}
+      x-ashlar-handler: {call: backup.backups.series}
       tags: [backups]
       summary: The series in a repository, with their backups or why they are unreadable.
       x-ashlar-role: viewer
@@ -1492,7 +1493,7 @@ paths:
         - $ref: '#/components/parameters/DryRun'
         - {name: force, in: query, description: 'Even if a restore from it began within the last week', schema: {type: boolean}}
       operationId: deleteBackupSeries
-      x-ashlar-handler: {call: backups.deleteSeries}
+      x-ashlar-handler: {call: backup.backups.deleteSeries}
       tags: [backups]
       summary: Delete all backups of a series.
       description: >-
@@ -1510,7 +1511,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/DryRun'
       operationId: pruneBackupRepository
-      x-ashlar-handler: {call: backups.prune}
+      x-ashlar-handler: {call: backup.backups.prune}
       tags: [backups]
       summary: Free space in a repository now.
       description: >-
@@ -1526,7 +1527,7 @@ paths:
     parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
     get:
       operationId: checkBackupRepository
-      x-ashlar-handler: {call: repositories.checkAll}
+      x-ashlar-handler: {call: backup.repositories.checkAll}
       tags: [backups]
       summary: Let every node open a repository, and write and delete an object.
       x-ashlar-role: operator
@@ -1538,7 +1539,7 @@ paths:
     parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
     get:
       operationId: checkLocalBackupRepository
-      x-ashlar-handler: {call: repositories.check}
+      x-ashlar-handler: {call: backup.repositories.check}
       tags: [backups]
       summary: The check of a repository by this node. For use by other nodes.
       x-ashlar-role: operator
@@ -1549,7 +1550,7 @@ paths:
   /v1/backup-policies:
     get:
       operationId: listBackupPolicies
-      x-ashlar-handler: {call: policies.list, named: name}
+      x-ashlar-handler: {call: backup.policies.list, named: name}
       tags: [backups]
       summary: Backup policies and their progress.
       x-ashlar-role: viewer
@@ -1562,7 +1563,7 @@ paths:
     parameters: [{name: policy, in: path, required: true, description: Name of the policy, schema: {type: string}}]
     get:
       operationId: showBackupPolicy
-      x-ashlar-handler: {call: policies.show}
+      x-ashlar-handler: {call: backup.policies.show}
       tags: [backups]
       summary: One policy and its progress.
       x-ashlar-role: viewer
@@ -1573,7 +1574,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setBackupPolicy
-      x-ashlar-handler: {call: policies.set}
+      x-ashlar-handler: {call: backup.policies.set}
       tags: [backups]
       summary: Create or change a policy.
       description: >-
@@ -1589,7 +1590,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteBackupPolicy
-      x-ashlar-handler: {call: policies.delete}
+      x-ashlar-handler: {call: backup.policies.delete}
       tags: [backups]
       summary: Delete a policy; its backups are kept.
       x-ashlar-audit: deleted backup policy {policy}
@@ -1603,7 +1604,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: runBackup
-      x-ashlar-handler: {call: policies.run}
+      x-ashlar-handler: {call: backup.policies.run}
       tags: [backups]
       summary: Request a backup.
       description: >-
@@ -1620,7 +1621,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: verifyBackups
-      x-ashlar-handler: {call: policies.verify}
+      x-ashlar-handler: {call: backup.policies.verify}
       tags: [backups]
       summary: Request a verification of all of a policy's backups.
       description: >-
@@ -1634,7 +1635,7 @@ paths:
   /v1/restores:
     get:
       operationId: listRestores
-      x-ashlar-handler: {call: restores.list, named: volume}
+      x-ashlar-handler: {call: backup.restores.list, named: volume}
       tags: [backups]
       summary: The volumes that are being filled from a backup or an NBD export.
       x-ashlar-role: viewer
@@ -1646,7 +1647,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: restoreBackup
-      x-ashlar-handler: {call: restores.restore}
+      x-ashlar-handler: {call: backup.restores.restore}
       tags: [backups]
       summary: Create volumes from a backup.
       description: >-
@@ -1663,7 +1664,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: importLive
-      x-ashlar-handler: {call: restores.importLive}
+      x-ashlar-handler: {call: backup.restores.importLive}
       tags: [backups]
       summary: Create a volume from a read-only NBD export, like a restore.
       x-ashlar-audit: began a live import of volume {name}
@@ -1677,7 +1678,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     get:
       operationId: showSnapshot
-      x-ashlar-handler: {call: snapshots.show}
+      x-ashlar-handler: {call: storage.snapshots.show}
       tags: [snapshots]
       summary: One snapshot.
       x-ashlar-role: viewer
@@ -1689,7 +1690,7 @@ paths:
     patch:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: changeSnapshot
-      x-ashlar-handler: {call: snapshots.change}
+      x-ashlar-handler: {call: storage.snapshots.change}
       tags: [snapshots]
       summary: Rename, protect or unprotect a snapshot.
       x-ashlar-audit: changed snapshot {volume}@{snapshot}
@@ -1703,7 +1704,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: defer, in: query, description: Delete it even if it has clones; they keep their data, schema: {type: boolean}}]
       operationId: deleteSnapshot
-      x-ashlar-handler: {call: snapshots.delete}
+      x-ashlar-handler: {call: storage.snapshots.delete}
       tags: [snapshots]
       summary: Delete a snapshot.
       description: >-
@@ -1720,7 +1721,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     get:
       operationId: listExtents
-      x-ashlar-handler: {call: contents.extents}
+      x-ashlar-handler: {call: storage.contents.extents}
       tags: [snapshots]
       summary: >-
         The extents in which a snapshot may differ from another, or its allocated extents. No data
@@ -1739,7 +1740,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     get:
       operationId: showOwnSpace
-      x-ashlar-handler: {call: contents.ownSpace}
+      x-ashlar-handler: {call: storage.contents.ownSpace}
       tags: [snapshots]
       summary: >-
         Space that is unique to this snapshot, in one range of the volume: the most that deleting it
@@ -1784,7 +1785,7 @@ paths:
     patch:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: labelSnapshot
-      x-ashlar-handler: {call: snapshots.label}
+      x-ashlar-handler: {call: storage.snapshots.label}
       tags: [snapshots]
       summary: Set and remove labels of a snapshot.
       x-ashlar-audit: labelled snapshot {volume}@{snapshot}
@@ -1800,7 +1801,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: lockSnapshot
-      x-ashlar-handler: {call: snapshots.lock}
+      x-ashlar-handler: {call: storage.snapshots.lock}
       tags: [snapshots]
       summary: Lock a snapshot, or extend its lock.
       description: >-
@@ -1819,7 +1820,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cloneVolumeDirectly
-      x-ashlar-handler: {call: clones.clone}
+      x-ashlar-handler: {call: storage.clones.clone}
       tags: [snapshots]
       summary: Create a volume as a clone of a volume as it is now.
       description: >-
@@ -1838,7 +1839,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: rollBack
-      x-ashlar-handler: {call: snapshots.rollBack}
+      x-ashlar-handler: {call: storage.snapshots.rollBack}
       tags: [snapshots]
       summary: Roll a volume back to a snapshot; its previous contents are kept in a new snapshot, or discarded.
       description: >-
@@ -1856,7 +1857,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: rewind
-      x-ashlar-handler: {call: snapshots.rewind}
+      x-ashlar-handler: {call: storage.snapshots.rewind}
       tags: [snapshots]
       summary: >-
         Roll a volume back to its newest snapshot at or before a time; its previous contents are
@@ -1878,7 +1879,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cloneVolume
-      x-ashlar-handler: {call: clones.clone}
+      x-ashlar-handler: {call: storage.clones.clone}
       tags: [snapshots]
       summary: Create a volume as a clone of a snapshot.
       x-ashlar-audit: cloned {volume}@{snapshot} as {name}
@@ -1896,7 +1897,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: beginImport
-      x-ashlar-handler: {call: imports.begin}
+      x-ashlar-handler: {call: storage.imports.begin}
       tags: [snapshots]
       summary: >-
         Begin importing a stream into a new or existing volume. No host can use the volume until the
@@ -1914,7 +1915,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cancelImport
-      x-ashlar-handler: {call: imports.cancel}
+      x-ashlar-handler: {call: storage.imports.cancel}
       tags: [snapshots]
       summary: >-
         Cancel an import. The volume reverts to its previous contents, or is deleted if it was
@@ -1967,7 +1968,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: finishImport
-      x-ashlar-handler: {call: imports.finish}
+      x-ashlar-handler: {call: storage.imports.finish}
       tags: [snapshots]
       summary: Finish an import whose stream was complete and valid. Its data becomes visible.
       description: >-
@@ -1984,7 +1985,7 @@ paths:
   /v1/hosts:
     get:
       operationId: listHosts
-      x-ashlar-handler: {call: hosts.list, named: name}
+      x-ashlar-handler: {call: storage.hosts.list, named: name}
       tags: [hosts]
       summary: All hosts and their mappings.
       x-ashlar-role: viewer
@@ -1997,7 +1998,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createHost
-      x-ashlar-handler: {call: hosts.create}
+      x-ashlar-handler: {call: storage.hosts.create}
       tags: [hosts]
       summary: Create a host.
       x-ashlar-audit: added host {name}
@@ -2012,7 +2013,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Host'}]
     get:
       operationId: showHost
-      x-ashlar-handler: {call: hosts.show}
+      x-ashlar-handler: {call: storage.hosts.show}
       tags: [hosts]
       summary: One host and its mappings.
       x-ashlar-role: viewer
@@ -2024,7 +2025,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteHost
-      x-ashlar-handler: {call: hosts.delete}
+      x-ashlar-handler: {call: storage.hosts.delete}
       tags: [hosts]
       summary: Delete a host that has no mappings, and its secrets.
       x-ashlar-audit: deleted host {host}
@@ -2039,7 +2040,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: setChap
-      x-ashlar-handler: {call: hostSecrets.setChap}
+      x-ashlar-handler: {call: storage.hostSecrets.setChap}
       tags: [hosts]
       summary: Require a host to authenticate with CHAP at each login.
       description: >-
@@ -2057,7 +2058,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: removeChap
-      x-ashlar-handler: {call: hostSecrets.removeChap}
+      x-ashlar-handler: {call: storage.hostSecrets.removeChap}
       tags: [hosts]
       summary: Turn off CHAP authentication for a host.
       x-ashlar-audit: removed the CHAP secret of host {host}
@@ -2072,7 +2073,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: setDhchap
-      x-ashlar-handler: {call: hostSecrets.setDhchap}
+      x-ashlar-handler: {call: storage.hostSecrets.setDhchap}
       tags: [hosts]
       summary: Require a host to authenticate each NVMe queue with DH-HMAC-CHAP.
       description: >-
@@ -2089,7 +2090,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: removeDhchap
-      x-ashlar-handler: {call: hostSecrets.removeDhchap}
+      x-ashlar-handler: {call: storage.hostSecrets.removeDhchap}
       tags: [hosts]
       summary: Remove a host's DH-HMAC-CHAP keys.
       x-ashlar-audit: removed the DH-HMAC-CHAP key of host {host}
@@ -2104,7 +2105,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: setTls
-      x-ashlar-handler: {call: hostSecrets.setTls}
+      x-ashlar-handler: {call: storage.hostSecrets.setTls}
       tags: [hosts]
       summary: Require a host to connect over NVMe with TLS 1.3 and a pre-shared key.
       description: >-
@@ -2121,7 +2122,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: removeTls
-      x-ashlar-handler: {call: hostSecrets.removeTls}
+      x-ashlar-handler: {call: storage.hostSecrets.removeTls}
       tags: [hosts]
       summary: Remove a host's TLS key.
       x-ashlar-audit: removed the TLS key of host {host}
@@ -2138,7 +2139,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: addNqn
-      x-ashlar-handler: {call: hosts.addNqn}
+      x-ashlar-handler: {call: storage.hosts.addNqn}
       tags: [hosts]
       summary: Add an NQN with which a host connects over NVMe.
       description: >-
@@ -2154,7 +2155,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: removeNqn
-      x-ashlar-handler: {call: hosts.removeNqn}
+      x-ashlar-handler: {call: storage.hosts.removeNqn}
       tags: [hosts]
       summary: Remove an NQN; its connections are closed.
       x-ashlar-audit: removed NQN {nqn} from host {host}
@@ -2167,7 +2168,7 @@ paths:
   /v1/upgrade:
     get:
       operationId: showUpgrade
-      x-ashlar-handler: {call: upgrades.show}
+      x-ashlar-handler: {call: cluster.upgrades.show}
       tags: [cluster]
       summary: The active format version, and each node's software and supported format versions.
       x-ashlar-role: viewer
@@ -2179,7 +2180,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: finalizeUpgrade
-      x-ashlar-handler: {call: upgrades.finalizeUpgrade}
+      x-ashlar-handler: {call: cluster.upgrades.finalizeUpgrade}
       tags: [cluster]
       summary: Activate the newest format version. Nodes cannot be downgraded afterwards.
       description: >-
@@ -2193,7 +2194,7 @@ paths:
   /v1/keys:
     get:
       operationId: listKeys
-      x-ashlar-handler: {call: keys.list}
+      x-ashlar-handler: {call: access.keys.list}
       tags: [keys]
       summary: Cluster keys, newest last, with the nodes that have them and what they encrypt.
       x-ashlar-role: viewer
@@ -2205,7 +2206,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: rotateKeys
-      x-ashlar-handler: {call: keys.rotate}
+      x-ashlar-handler: {call: access.keys.rotate}
       tags: [keys]
       summary: >-
         Re-encrypt all volume keys and secrets with the newest cluster key, which all nodes must
@@ -2221,7 +2222,7 @@ paths:
   /v1/stream-keys:
     post:
       operationId: makeStreamKey
-      x-ashlar-handler: {call: keys.makeStreamKey, direct: true}
+      x-ashlar-handler: {call: access.keys.makeStreamKey, direct: true}
       tags: [keys]
       summary: >-
         Generate a key for an encrypted stream, returned in clear text and wrapped for the stream's
@@ -2235,7 +2236,7 @@ paths:
   /v1/stream-keys/open:
     post:
       operationId: openStreamKey
-      x-ashlar-handler: {call: keys.openStreamKey, caller: true, direct: true}
+      x-ashlar-handler: {call: access.keys.openStreamKey, caller: true, direct: true}
       tags: [keys]
       summary: >-
         Unwrap the key of an encrypted stream. The node must have the cluster key that wrapped it.
@@ -2251,7 +2252,7 @@ paths:
   /v1/paths:
     get:
       operationId: listPaths
-      x-ashlar-handler: {call: paths.all}
+      x-ashlar-handler: {call: storage.paths.all}
       tags: [hosts]
       summary: The iSCSI sessions and NVMe controllers that hosts have now, on all nodes.
       description: >-
@@ -2266,7 +2267,7 @@ paths:
   /v1/local/paths:
     get:
       operationId: listLocalPaths
-      x-ashlar-handler: {call: paths.local}
+      x-ashlar-handler: {call: storage.paths.local}
       tags: [hosts]
       summary: The paths that hosts have to this node. For use by other nodes.
       x-ashlar-role: viewer
@@ -2291,7 +2292,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setHost
-      x-ashlar-handler: {call: hosts.set}
+      x-ashlar-handler: {call: storage.hosts.set}
       tags: [hosts]
       summary: Set the site of a host.
       description: Its optimized paths, and the owners of its volumes, are then in that site. Needs format version 3.
@@ -2308,7 +2309,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: fenceHost
-      x-ashlar-handler: {call: hosts.fence}
+      x-ashlar-handler: {call: storage.hosts.fence}
       tags: [hosts]
       summary: Take all access from a host, and keep its mappings.
       description: >-
@@ -2323,7 +2324,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: unfenceHost
-      x-ashlar-handler: {call: hosts.unfence}
+      x-ashlar-handler: {call: storage.hosts.unfence}
       tags: [hosts]
       summary: Give a fenced host access to its volumes again.
       x-ashlar-audit: unfenced host {host}
@@ -2338,7 +2339,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: mapVolume
-      x-ashlar-handler: {call: hosts.map}
+      x-ashlar-handler: {call: storage.hosts.map}
       tags: [hosts]
       summary: Map a volume to a host.
       description: >-
@@ -2355,7 +2356,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: unmapVolume
-      x-ashlar-handler: {call: hosts.unmap}
+      x-ashlar-handler: {call: storage.hosts.unmap}
       tags: [hosts]
       summary: Unmap a volume from a host.
       description: >-
@@ -2372,7 +2373,7 @@ paths:
   /v1/host-groups:
     get:
       operationId: listHostGroups
-      x-ashlar-handler: {call: hostGroups.list, named: name}
+      x-ashlar-handler: {call: storage.hostGroups.list, named: name}
       tags: [hosts]
       summary: All host groups.
       x-ashlar-role: viewer
@@ -2385,7 +2386,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createHostGroup
-      x-ashlar-handler: {call: hostGroups.create}
+      x-ashlar-handler: {call: storage.hostGroups.create}
       tags: [hosts]
       summary: Create a host group.
       description: >-
@@ -2402,7 +2403,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/HostGroup'}]
     get:
       operationId: showHostGroup
-      x-ashlar-handler: {call: hostGroups.show}
+      x-ashlar-handler: {call: storage.hostGroups.show}
       tags: [hosts]
       summary: One host group.
       x-ashlar-role: viewer
@@ -2414,7 +2415,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteHostGroup
-      x-ashlar-handler: {call: hostGroups.delete}
+      x-ashlar-handler: {call: storage.hostGroups.delete}
       tags: [hosts]
       summary: Delete a group that has no mappings; its hosts are kept.
       x-ashlar-audit: deleted host group {group}
@@ -2429,7 +2430,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: joinHostGroup
-      x-ashlar-handler: {call: hostGroups.add}
+      x-ashlar-handler: {call: storage.hostGroups.add}
       tags: [hosts]
       summary: Add a host to a group.
       description: >-
@@ -2445,7 +2446,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: leaveHostGroup
-      x-ashlar-handler: {call: hostGroups.remove}
+      x-ashlar-handler: {call: storage.hostGroups.remove}
       tags: [hosts]
       summary: Remove a host from a group.
       x-ashlar-audit: removed host {host} from group {group}
@@ -2460,7 +2461,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: mapVolumeToGroup
-      x-ashlar-handler: {call: hostGroups.map}
+      x-ashlar-handler: {call: storage.hostGroups.map}
       tags: [hosts]
       summary: Map a volume to all hosts of a group.
       x-ashlar-audit: mapped volume {volume} to host group {group}
@@ -2474,7 +2475,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: unmapVolumeFromGroup
-      x-ashlar-handler: {call: hostGroups.unmap}
+      x-ashlar-handler: {call: storage.hostGroups.unmap}
       tags: [hosts]
       summary: Unmap a volume from a group.
       x-ashlar-audit: unmapped volume {volume} from host group {group}
@@ -2499,7 +2500,7 @@ paths:
   /v1/sso:
     get:
       operationId: showSsoOffer
-      x-ashlar-handler: {call: sso.offer}
+      x-ashlar-handler: {call: access.sso.offer}
       tags: [access]
       summary: Whether people can sign in through a provider.
       x-ashlar-role: anyone
@@ -2511,7 +2512,7 @@ paths:
   /v1/sso/settings:
     get:
       operationId: showSso
-      x-ashlar-handler: {call: sso.show}
+      x-ashlar-handler: {call: access.sso.show}
       tags: [access]
       summary: The settings of single sign-on.
       x-ashlar-role: admin
@@ -2522,7 +2523,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setSso
-      x-ashlar-handler: {call: sso.set}
+      x-ashlar-handler: {call: access.sso.set}
       tags: [access]
       summary: Set the OpenID Connect provider, and the roles of its groups.
       description: >-
@@ -2537,7 +2538,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteSso
-      x-ashlar-handler: {call: sso.turnOff}
+      x-ashlar-handler: {call: access.sso.turnOff}
       tags: [access]
       summary: Turn single sign-on off; sessions last until they expire or are revoked.
       x-ashlar-audit: turned single sign-on off
@@ -2549,7 +2550,7 @@ paths:
   /v1/sso/redirects:
     post:
       operationId: beginSsoInBrowser
-      x-ashlar-handler: {call: sso.beginInBrowser, secret: true, direct: true}
+      x-ashlar-handler: {call: access.sso.beginInBrowser, secret: true, direct: true}
       tags: [access]
       summary: Begin a sign-in with the code flow and PKCE.
       x-ashlar-role: anyone
@@ -2562,7 +2563,7 @@ paths:
   /v1/sso/devices:
     post:
       operationId: beginSsoOnDevice
-      x-ashlar-handler: {call: sso.beginOnDevice, secret: true, direct: true}
+      x-ashlar-handler: {call: access.sso.beginOnDevice, secret: true, direct: true}
       tags: [access]
       summary: Begin a sign-in with the device flow.
       x-ashlar-role: anyone
@@ -2574,7 +2575,7 @@ paths:
   /v1/sso/tokens:
     post:
       operationId: completeSso
-      x-ashlar-handler: {call: sso.complete, caller: true, secret: true, direct: true}
+      x-ashlar-handler: {call: access.sso.complete, caller: true, secret: true, direct: true}
       tags: [access]
       summary: Complete a sign-in, and get an API token.
       description: >-
@@ -2591,7 +2592,7 @@ paths:
   /v1/locks:
     get:
       operationId: showLocks
-      x-ashlar-handler: {call: locks.show}
+      x-ashlar-handler: {call: access.locks.show}
       tags: [access]
       summary: The cluster lock, and the changes that it delays.
       x-ashlar-role: viewer
@@ -2602,7 +2603,7 @@ paths:
     patch:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setLocks
-      x-ashlar-handler: {call: locks.set, caller: true}
+      x-ashlar-handler: {call: access.locks.set, caller: true}
       tags: [access]
       summary: Change the cluster lock, or the longest lock of a snapshot.
       description: >-
@@ -2621,7 +2622,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cancelDelayedChange
-      x-ashlar-handler: {call: locks.cancel}
+      x-ashlar-handler: {call: access.locks.cancel}
       tags: [access]
       summary: Cancel a delayed change.
       x-ashlar-audit: cancelled delayed change {change}
@@ -2634,7 +2635,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: releaseLocks
-      x-ashlar-handler: {call: locks.release, caller: true}
+      x-ashlar-handler: {call: access.locks.release, caller: true}
       tags: [access]
       summary: Give this server's vote to end locks early.
       description: >-
@@ -2650,7 +2651,7 @@ paths:
   /v1/recovery:
     get:
       operationId: showRecovery
-      x-ashlar-handler: {call: recovery.show}
+      x-ashlar-handler: {call: cluster.recovery.show}
       tags: [recovery]
       summary: The last recovery, and the volumes that it holds.
       x-ashlar-role: viewer
@@ -2661,7 +2662,7 @@ paths:
   /v1/recovery/backup:
     get:
       operationId: exportBackup
-      x-ashlar-handler: {call: recovery.backup, secret: true}
+      x-ashlar-handler: {call: cluster.recovery.backup, secret: true}
       tags: [recovery]
       summary: A state export; also available without a Raft leader.
       description: >-
@@ -2675,7 +2676,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: releaseVolumes
-      x-ashlar-handler: {call: recovery.release}
+      x-ashlar-handler: {call: cluster.recovery.release}
       tags: [recovery]
       summary: Let hosts use volumes that a recovery holds.
       x-ashlar-audit: released volumes from the recovery
@@ -2689,7 +2690,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: finishRecovery
-      x-ashlar-handler: {call: recovery.finish}
+      x-ashlar-handler: {call: cluster.recovery.finish}
       tags: [recovery]
       summary: End a recovery; chunks that belong to no volume or snapshot are deleted.
       x-ashlar-audit: finished the recovery
@@ -2702,7 +2703,7 @@ paths:
     get:
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       operationId: listProjects
-      x-ashlar-handler: {call: projects.list, named: name}
+      x-ashlar-handler: {call: access.projects.list, named: name}
       tags: [projects]
       summary: All projects; for the token of a project, only that one.
       x-ashlar-role: viewer
@@ -2714,7 +2715,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createProject
-      x-ashlar-handler: {call: projects.create}
+      x-ashlar-handler: {call: access.projects.create}
       tags: [projects]
       summary: Create a project.
       description: >-
@@ -2730,7 +2731,7 @@ paths:
     parameters: [{$ref: '#/components/parameters/Project'}]
     get:
       operationId: showProject
-      x-ashlar-handler: {call: projects.show}
+      x-ashlar-handler: {call: access.projects.show}
       tags: [projects]
       summary: One project, with its usage and quotas.
       x-ashlar-role: viewer
@@ -2742,7 +2743,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteProject
-      x-ashlar-handler: {call: projects.delete}
+      x-ashlar-handler: {call: access.projects.delete}
       tags: [projects]
       summary: Delete a project that has nothing in it.
       x-ashlar-audit: deleted project {project}
@@ -2756,7 +2757,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setQuotas
-      x-ashlar-handler: {call: projects.setQuotas}
+      x-ashlar-handler: {call: access.projects.setQuotas}
       tags: [projects]
       summary: Replace the quotas of a project.
       x-ashlar-audit: set the quotas of project {project}
@@ -2771,7 +2772,7 @@ paths:
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: addHostToProject
-      x-ashlar-handler: {call: projects.addHost}
+      x-ashlar-handler: {call: access.projects.addHost}
       tags: [projects]
       summary: Put an existing host into a project; its mappings are kept.
       x-ashlar-audit: added host {host} to project {project}
@@ -2783,7 +2784,7 @@ paths:
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: removeHostFromProject
-      x-ashlar-handler: {call: projects.removeHost}
+      x-ashlar-handler: {call: access.projects.removeHost}
       tags: [projects]
       summary: Take a host out of a project; its mappings are kept.
       x-ashlar-audit: removed host {host} from project {project}
@@ -2795,7 +2796,7 @@ paths:
   /v1/tokens:
     get:
       operationId: listTokens
-      x-ashlar-handler: {call: tokens.list, named: name}
+      x-ashlar-handler: {call: access.tokens.list, named: name}
       tags: [access]
       summary: API tokens, without their secrets.
       x-ashlar-role: admin
@@ -2807,7 +2808,7 @@ paths:
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createToken
-      x-ashlar-handler: {call: tokens.create, caller: true, secret: true}
+      x-ashlar-handler: {call: access.tokens.create, caller: true, secret: true}
       tags: [access]
       summary: Create an API token.
       description: >-
@@ -2828,7 +2829,7 @@ paths:
         - {$ref: '#/components/parameters/DryRun'}
         - {name: keepCreated, in: query, description: Keep the API tokens that it created, schema: {type: boolean}}
       operationId: revokeToken
-      x-ashlar-handler: {call: tokens.revoke, caller: true}
+      x-ashlar-handler: {call: access.tokens.revoke, caller: true}
       tags: [access]
       summary: Revoke an API token, and the tokens that it created.
       description: >-
@@ -2843,7 +2844,7 @@ paths:
   /v1/join-tokens:
     get:
       operationId: listJoinTokens
-      x-ashlar-handler: {call: joinTokens.list}
+      x-ashlar-handler: {call: access.joinTokens.list}
       tags: [access]
       summary: The join tokens of all nodes that can still be used, without their secrets.
       x-ashlar-role: admin
@@ -2884,7 +2885,7 @@ paths:
   /v1/local/join-tokens:
     get:
       operationId: listLocalJoinTokens
-      x-ashlar-handler: {call: joinTokens.listLocal}
+      x-ashlar-handler: {call: access.joinTokens.listLocal}
       tags: [access]
       summary: The join tokens of this node; nodes ask each other for them.
       x-ashlar-role: admin
@@ -2895,7 +2896,7 @@ paths:
   /v1/join:
     get:
       operationId: showJoinOutline
-      x-ashlar-handler: {call: joins.outline, caller: true}
+      x-ashlar-handler: {call: access.joins.outline, caller: true}
       tags: [access]
       summary: What a node needs to choose its id. Does not use up the join token.
       x-ashlar-role: join
@@ -2920,7 +2921,7 @@ paths:
   /v1/witness-certificates:
     post:
       operationId: renewWitnessCertificate
-      x-ashlar-handler: {call: witnessCertificates.renew, direct: true}
+      x-ashlar-handler: {call: access.witnessCertificates.renew, direct: true}
       tags: [access]
       summary: Renew the certificate of a witness; witnesses ask servers for this.
       description: >-
@@ -2937,7 +2938,7 @@ paths:
   /v1/mirror-peers:
     get:
       operationId: listMirrorPeers
-      x-ashlar-handler: {call: pairing.list, named: name}
+      x-ashlar-handler: {call: mirroring.pairing.list, named: name}
       tags: [mirrors]
       summary: The clusters with which volumes may be mirrored.
       x-ashlar-role: viewer
@@ -2953,7 +2954,7 @@ paths:
       - {name: peer, in: path, required: true, description: Name of the peer, schema: {type: string}}
     put:
       operationId: addMirrorPeer
-      x-ashlar-handler: {call: pairing.add}
+      x-ashlar-handler: {call: mirroring.pairing.add}
       tags: [mirrors]
       summary: Pair with the cluster that has made an invitation.
       x-ashlar-audit: paired with mirror peer {peer}
@@ -2967,7 +2968,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
     patch:
       operationId: changeMirrorPeer
-      x-ashlar-handler: {call: pairing.change}
+      x-ashlar-handler: {call: mirroring.pairing.change}
       tags: [mirrors]
       summary: Change a peer's addresses.
       x-ashlar-audit: changed mirror peer {peer}
@@ -2982,7 +2983,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
     delete:
       operationId: removeMirrorPeer
-      x-ashlar-handler: {call: pairing.remove}
+      x-ashlar-handler: {call: mirroring.pairing.remove}
       tags: [mirrors]
       summary: Revoke a peer's token.
       x-ashlar-audit: removed mirror peer {peer}
@@ -3000,7 +3001,7 @@ paths:
       - {name: peer, in: path, required: true, description: Name of the peer, schema: {type: string}}
     post:
       operationId: inviteMirrorPeer
-      x-ashlar-handler: {call: pairing.invite, secret: true}
+      x-ashlar-handler: {call: mirroring.pairing.invite, secret: true}
       tags: [mirrors]
       summary: Invite a cluster, or replace a peer's token. Valid once, for a day.
       x-ashlar-audit: invited mirror peer {peer}
@@ -3015,7 +3016,7 @@ paths:
   /v1/mirrors:
     get:
       operationId: listMirrors
-      x-ashlar-handler: {call: mirrors.list, named: name}
+      x-ashlar-handler: {call: mirroring.mirrors.list, named: name}
       tags: [mirrors]
       summary: Mirrors and their lag.
       x-ashlar-role: viewer
@@ -3031,7 +3032,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     get:
       operationId: showMirror
-      x-ashlar-handler: {call: mirrors.show}
+      x-ashlar-handler: {call: mirroring.mirrors.show}
       tags: [mirrors]
       summary: One mirror.
       x-ashlar-role: viewer
@@ -3041,7 +3042,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
     put:
       operationId: setMirror
-      x-ashlar-handler: {call: mirrors.set}
+      x-ashlar-handler: {call: mirroring.mirrors.set}
       tags: [mirrors]
       summary: Create a mirror of which this cluster is the source, or change a mirror.
       x-ashlar-audit: set mirror {mirror}
@@ -3056,7 +3057,7 @@ paths:
         default: {$ref: '#/components/responses/Failure'}
     delete:
       operationId: deleteMirror
-      x-ashlar-handler: {call: mirrors.delete}
+      x-ashlar-handler: {call: mirroring.mirrors.delete}
       tags: [mirrors]
       summary: Delete this cluster's side of a mirror; its volumes are kept.
       x-ashlar-audit: deleted mirror {mirror}
@@ -3074,7 +3075,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: syncMirror
-      x-ashlar-handler: {call: mirrors.sync}
+      x-ashlar-handler: {call: mirroring.mirrors.sync}
       tags: [mirrors]
       summary: Take a point now. It has arrived when it has left `pendingPoints`.
       x-ashlar-audit: requested a sync of mirror {mirror}
@@ -3091,7 +3092,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: failOverMirror
-      x-ashlar-handler: {call: mirrors.failOver}
+      x-ashlar-handler: {call: mirroring.mirrors.failOver}
       tags: [mirrors]
       summary: On the source, start a planned failover. It is complete when the role is `destination`.
       x-ashlar-audit: began a failover of mirror {mirror}
@@ -3108,7 +3109,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: promoteMirror
-      x-ashlar-handler: {call: mirrors.promote}
+      x-ashlar-handler: {call: mirroring.mirrors.promote}
       tags: [mirrors]
       summary: Become the source at the newest complete point, without the peer.
       x-ashlar-audit: promoted mirror {mirror}
@@ -3126,7 +3127,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: acceptMirror
-      x-ashlar-handler: {call: mirrors.accept}
+      x-ashlar-handler: {call: mirroring.mirrors.accept}
       tags: [mirrors]
       summary: Clear the mismatch of a source that was promoted in spite of it.
       x-ashlar-audit: accepted the data of mirror {mirror}
@@ -3143,7 +3144,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: resyncMirror
-      x-ashlar-handler: {call: mirrors.resync}
+      x-ashlar-handler: {call: mirroring.mirrors.resync}
       tags: [mirrors]
       summary: After a split brain or a mismatch, keep the contents as snapshots and follow the peer.
       x-ashlar-audit: began a resync of mirror {mirror}
@@ -3160,7 +3161,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: rehearseMirror
-      x-ashlar-handler: {call: mirrors.rehearse}
+      x-ashlar-handler: {call: mirroring.mirrors.rehearse}
       tags: [mirrors]
       summary: Clone all volumes from the newest point.
       x-ashlar-audit: rehearsed mirror {mirror}
@@ -3178,7 +3179,7 @@ paths:
       - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
     post:
       operationId: verifyMirror
-      x-ashlar-handler: {call: mirrors.verify}
+      x-ashlar-handler: {call: mirroring.mirrors.verify}
       tags: [mirrors]
       summary: On the destination, start to compare all data with the source.
       x-ashlar-audit: began a verification of mirror {mirror}
@@ -3632,6 +3633,7 @@ components:
         nvmePortals: {type: array, items: {type: string}, description: All NVMe/TCP portals}
         nvmeRdmaPortals: {type: array, items: {type: string}, description: All NVMe/RDMA portals; empty before format version 2}
     Device:
+      x-ashlar-builder: true
       type: object
       description: Null values are unknown, because the node does not respond.
       required: [id]
@@ -3714,6 +3716,7 @@ components:
         failuresSurvived: {type: [object, 'null'], additionalProperties: {type: integer}, description: 'For each erasure-coded pool, how many more failure domains may be lost without losing data; negative if some is unavailable'}
         unmutable: {type: [array, 'null'], items: {type: string}, description: The codes that cannot be muted now}
     Condition:
+      x-ashlar-builder: true
       type: object
       required: [code, severity, subject, message, effect, remedy]
       properties:
@@ -4261,6 +4264,7 @@ components:
         sites: {type: [array, 'null'], items: {type: string}, description: 'One site, two, or empty for any nodes. If absent, both sites of a cluster that has two'}
         deviceClass: {type: [string, 'null'], description: '`nvme`, `ssd`, `hdd` or `any`'}
     PoolSettings:
+      x-ashlar-builder: true
       type: object
       additionalProperties: false
       properties:
@@ -4367,6 +4371,7 @@ components:
         extents: {type: array, items: {$ref: '#/components/schemas/Extent'}}
         next: {type: [integer, 'null'], format: int64, description: Offset for the next request; null at the end}
     BeginImport:
+      x-ashlar-builder: true
       type: object
       additionalProperties: false
       properties:
@@ -4656,6 +4661,7 @@ components:
       properties:
         name: {type: [string, 'null'], description: Its former name if absent}
     CreateVolume:
+      x-ashlar-builder: true
       type: object
       additionalProperties: false
       properties:
@@ -5231,6 +5237,7 @@ components:
       properties:
         micros: {type: [integer, 'null'], format: int64, description: 'From 500 to 1000000; absent for none'}
     Disk:
+      x-ashlar-builder: true
       type: object
       description: A physical disk, with what its last SMART report says.
       required: [name, status]

@@ -60,7 +60,7 @@ public final class Authenticator {
         this.joinTokens = joinTokens;
     }
 
-    /** Throws an {@link ControlException} if authentication fails. */
+    /** Throws a {@link ControlException} if authentication fails. */
     public Caller authenticate(Presented request) {
         if (request.certificate.isPresent()) {
             return node(request, request.certificate.get());

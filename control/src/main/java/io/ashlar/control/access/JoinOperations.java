@@ -7,7 +7,7 @@ import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalRaft;
 import io.ashlar.metadata.NodeAdmission;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.access.AdminRequest;
@@ -35,32 +35,21 @@ import org.slf4j.LoggerFactory;
  * Exchanges join tokens for a node's credentials. Works without a quorum for the first voters and
  * for registered nodes, which cannot form one until they have credentials.
  */
-public final class JoinOperations {
+public record JoinOperations(
+        ControlAccess control,
+        NodeId self,
+        LocalRaft raft,
+        Optional<ApiSecurity> security,
+        JoinTokens tokens) {
     private static final Logger AUDIT = LoggerFactory.getLogger("io.ashlar.audit");
     private static final int NAMES_MAX = 64;
-
-    private final ControlAccess control;
-    private final LocalNode local;
-    private final Optional<ApiSecurity> security;
-    private final JoinTokens tokens;
-
-    public JoinOperations(
-            ControlAccess control,
-            LocalNode local,
-            Optional<ApiSecurity> security,
-            JoinTokens tokens) {
-        this.control = control;
-        this.local = local;
-        this.security = security;
-        this.tokens = tokens;
-    }
 
     public Schemas.JoinOutline outline(Caller caller) {
         ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);
         String hash = joinTokenOf(caller);
         tokens.check(hash);
         ControlState state = state();
-        Set<NodeId> voters = local.voters();
+        Set<NodeId> voters = raft.voters();
         return new Schemas.JoinOutline(
                 secure.cluster(),
                 state.isFounded(),
@@ -138,7 +127,8 @@ public final class JoinOperations {
 
     /**
      * The active format version; empty in a new cluster. Without a leader, a node that has just
-     * started may not have applied its log, and then only its stored version shows the founding.
+     * started may not have applied its log, and then only its stored version shows that the cluster
+     * exists.
      */
     private Optional<Integer> format(ApiSecurity secure, ControlState state) {
         int stored = secure.storedFormat().getAsInt();
@@ -218,7 +208,7 @@ public final class JoinOperations {
                 new NodeIdentity(subject.cluster(), node, NodeIdentity.fingerprint(subject.key()));
         String former = state.access().nodeKeys().getOrDefault(node, "");
         boolean isTaken = !former.isEmpty() || state.nodes().containsKey(node);
-        if (node.equals(local.self().node()) || (isTaken && !mayReplace)) {
+        if (node.equals(self) || (isTaken && !mayReplace)) {
             throw ControlException.conflict(
                     "exists",
                     "node " + node.value() + " is in the cluster already",
@@ -230,7 +220,7 @@ public final class JoinOperations {
                             "",
                             0,
                             0,
-                            local.self().node(),
+                            self,
                             control.env().millis(),
                             caller.address(),
                             "",

@@ -22,30 +22,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Issues, lists and revokes join tokens. Each node keeps its own, so these ask the other nodes. */
-public final class JoinTokenOperations {
+public record JoinTokenOperations(
+        ControlAccess control,
+        NodeId self,
+        Peers peers,
+        Optional<ApiSecurity> security,
+        JoinTokens tokens) {
 
     private static final Duration LIFETIME_DEFAULT = Duration.ofHours(1);
     private static final Duration LIFETIME_MAX = Duration.ofDays(7);
     private static final String ASK_ROOT = "run 'ashlar node token --local' as root on a server";
-
-    private final ControlAccess control;
-    private final NodeId self;
-    private final Peers peers;
-    private final Optional<ApiSecurity> security;
-    private final JoinTokens tokens;
-
-    public JoinTokenOperations(
-            ControlAccess control,
-            NodeId self,
-            Peers peers,
-            Optional<ApiSecurity> security,
-            JoinTokens tokens) {
-        this.control = control;
-        this.self = self;
-        this.peers = peers;
-        this.security = security;
-        this.tokens = tokens;
-    }
 
     public Schemas.NewJoinToken create(Schemas.CreateJoinToken wanted, Caller caller) {
         ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);
@@ -105,8 +91,7 @@ public final class JoinTokenOperations {
 
     public JoinTokenList list() {
         ControlState state = control.newestKnown();
-        List<NodeRecord> others =
-                state.nodes().values().stream().filter(node -> !node.id().equals(self)).toList();
+        List<NodeRecord> others = Peers.others(state.nodes().values(), self);
         Map<NodeId, JoinTokenList> answers = peers.get(others, JoinTokenList.class);
         List<IssuedJoinToken> all = new ArrayList<>(tokens.list(state));
         answers.values().forEach(answer -> all.addAll(answer.tokens()));

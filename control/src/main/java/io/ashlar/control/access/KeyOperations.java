@@ -18,7 +18,6 @@ import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalKeys;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.metadata.access.AccessCommand;
 import io.ashlar.metadata.backups.BackupCommand;
@@ -41,25 +40,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Lists and rotates cluster keys, and wraps and unwraps stream keys. */
-public final class KeyOperations {
+public record KeyOperations(
+        ControlAccess control,
+        ClusterOperations cluster,
+        NodeId self,
+        Supplier<LocalKeys> localKeys) {
     private static final Logger LOG = LoggerFactory.getLogger(KeyOperations.class);
 
     /** Further passes catch secrets that were encrypted with an older key during the rotation. */
     private static final int PASSES_MAX = 5;
-
-    private final ControlAccess control;
-    private final ClusterOperations cluster;
-    private final LocalNode local;
-
-    public KeyOperations(ControlAccess control, ClusterOperations cluster, LocalNode local) {
-        this.control = control;
-        this.cluster = cluster;
-        this.local = local;
-    }
 
     /** The keys that are in use or present on any node; this node's newest key is last. */
     public List<Schemas.Key> list() {
@@ -84,7 +78,7 @@ public final class KeyOperations {
         state.access().clientSecret().ifPresent(secret -> ids.add(secret.key().toString()));
         answers.values().forEach(answer -> ids.addAll(ids(answer)));
         // This node's keys come last, in the order of its file.
-        List<String> own = local.keys().keys().ids().stream().map(KeyId::toString).toList();
+        List<String> own = localKeys.get().keys().ids().stream().map(KeyId::toString).toList();
         own.forEach(ids::remove);
         ids.addAll(own);
         return ids.stream().map(id -> view(id, state, answers)).toList();
@@ -139,7 +133,7 @@ public final class KeyOperations {
 
     /** The keys that this node and every reachable server have, so that all of them can decrypt. */
     public ClusterKeys shared() {
-        LocalKeys own = local.keys();
+        LocalKeys own = localKeys.get();
         if (own.keys().ids().isEmpty()) {
             throw noKey(own);
         }
@@ -157,7 +151,7 @@ public final class KeyOperations {
     }
 
     private ControlException noKey(LocalKeys own) {
-        if (control.newest().isWitness(local.self().node())) {
+        if (control.newest().isWitness(self)) {
             return ControlException.ofWitness();
         }
         return ControlException.conflict(
@@ -188,7 +182,7 @@ public final class KeyOperations {
     /** Unwraps the key of an encrypted stream for its reader. */
     public Schemas.StreamKey openStreamKey(Schemas.OpenStreamKey request, Caller caller) {
         Sealed sealed = sealed(request);
-        ClusterKeys own = local.keys().keys();
+        ClusterKeys own = localKeys.get().keys();
         if (!own.ids().contains(sealed.key())) {
             throw ControlException.conflict(
                     "key_missing",
@@ -239,7 +233,7 @@ public final class KeyOperations {
      * files.
      */
     public Schemas.KeysRotated rotate() {
-        LocalKeys own = local.keys();
+        LocalKeys own = localKeys.get();
         KeyId newest = own.keys().newest().orElseThrow(() -> noKey(own));
         ControlState state = control.current();
         Map<NodeId, Schemas.Local> answers = cluster.answers(state);
@@ -260,7 +254,7 @@ public final class KeyOperations {
                 throw lacks(node.id(), newest.toString());
             }
             if (!known.contains(theirs.getLast())) {
-                throw lacks(local.self().node(), theirs.getLast());
+                throw lacks(self, theirs.getLast());
             }
         }
         int volumes = 0;

@@ -18,16 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Requests about the cluster lock, and the release of locks. */
-public final class LockOperations {
-    private final ControlAccess control;
-    private final NodeId self;
-    private final boolean isSecure;
-
-    public LockOperations(ControlAccess control, NodeId self, boolean isSecure) {
-        this.control = control;
-        this.self = self;
-        this.isSecure = isSecure;
-    }
+public record LockOperations(ControlAccess control, NodeId self, boolean isSecure) {
 
     public Schemas.Locks show() {
         ControlState state = control.current();
@@ -57,7 +48,7 @@ public final class LockOperations {
                         .toList());
     }
 
-    /** Changes the settings that the request has. */
+    /** Changes the settings that the request names. */
     public Schemas.Locks set(Schemas.SetLocks request, Caller caller) {
         LockSettings former = control.current().locks().settings();
         Long max = request.lockSecondsMax();

@@ -71,7 +71,7 @@ final class OidcProvider {
         }
     }
 
-    /** Where a browser signs in. */
+    /** The authorization URL for a browser. */
     URI authorization(URI redirect, State state, Nonce nonce, CodeVerifier verifier) {
         return new AuthenticationRequest.Builder(
                         ResponseType.CODE, scope(), new ClientID(settings.clientId()), redirect)
@@ -96,7 +96,7 @@ final class OidcProvider {
         return scope;
     }
 
-    /** RFC 8628. It has no PKCE, so only a provider that refuses a request without gets that. */
+    /** RFC 8628. The device flow has no PKCE, so it is sent only to providers that require it. */
     Schemas.SsoDevice authorizeDevice() {
         URI endpoint = metadata.getDeviceAuthorizationEndpointURI();
         if (endpoint == null) {
@@ -175,7 +175,7 @@ final class OidcProvider {
     }
 
     private Person redeem(Map<String, String> form, @Nullable Nonce nonce, WallClock clock) {
-        // The keys come first, since a code works only once.
+        // Fetch the keys first, since a code can be redeemed only once.
         var reader = new PersonReader(settings, connection, metadata);
         return reader.read(
                 accepted(post(metadata.getTokenEndpointURI(), form)), nonce, clock.millis());

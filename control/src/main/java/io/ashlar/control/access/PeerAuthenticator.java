@@ -9,16 +9,11 @@ import io.ashlar.security.Secrets;
 import java.util.Optional;
 
 /** Authenticates mirror peers. An open cluster needs that too, to know which peer is calling. */
-public final class PeerAuthenticator {
-    private final ControlAccess control;
-
-    public PeerAuthenticator(ControlAccess control) {
-        this.control = control;
-    }
+public record PeerAuthenticator(ControlAccess control) {
 
     /**
-     * Empty unless the request has a peer's token. Throws an {@link ControlException} if that is
-     * not valid.
+     * Empty unless the request has a peer's token. Throws a {@link ControlException} if that is not
+     * valid.
      */
     public Optional<Caller> authenticate(Authenticator.Presented request) {
         return request.bearer()

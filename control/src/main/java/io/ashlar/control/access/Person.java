@@ -21,7 +21,7 @@ record Person(String issuer, String subject, Map<String, Object> claims) {
     private static final int ID_DIGITS = 16;
     private static final int LIST_MAX = 2000;
 
-    /** Ends every {@link #label} of this person, and no other's. */
+    /** The suffix of every {@link #label} of this person; unique to the person. */
     String idSuffix() {
         return "#" + Secrets.hash(issuer.length() + " " + issuer + subject).substring(0, ID_DIGITS);
     }
@@ -43,7 +43,7 @@ record Person(String issuer, String subject, Map<String, Object> claims) {
         return ChangeRequest.printable(withoutId(name()), lengthMax - id.length()) + id;
     }
 
-    /** For a name that someone has chosen, which must not pass for a {@link #label}. */
+    /** For a user-chosen name, which must not be mistaken for a {@link #label}. */
     static String withoutId(String name) {
         return name.replace('#', '?');
     }
@@ -64,7 +64,7 @@ record Person(String issuer, String subject, Map<String, Object> claims) {
         return claim.equals(EMAIL) && !hasVerifiedEmail();
     }
 
-    /** What the provider has sent in place of a group with a role. */
+    /** Describes the groups that the provider sent, when none of them has a role. */
     String describeGroups(String claim) {
         if (!claims.containsKey(claim)) {
             return "the provider sent no claim "

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the tokens of a sign-in, and finds the person's groups. The sign-in's code is used up
- * by then, so no failure of {@link #read} invites a repetition.
+ * by then, so no failure of {@link #read} is reported as retryable.
  */
 final class PersonReader {
 
@@ -147,7 +147,7 @@ final class PersonReader {
             throw invalidToken("the user information is about another subject");
         }
         if (more.containsKey("email") || more.containsKey("email_verified")) {
-            // An address counts only with its own verification.
+            // An address is used only if the same source marks it as verified.
             claims.keySet().removeAll(Set.of("email", "email_verified"));
         }
         claims.putAll(more);

@@ -46,7 +46,7 @@ final class ProviderConnection {
             return json.get("error") instanceof String code ? code : "";
         }
 
-        /** Whether the server, or a proxy, has failed instead of deciding. */
+        /** Whether the server, or a proxy, has failed, as opposed to refusing the request. */
         boolean isOutage() {
             return status >= HTTPResponse.SC_SERVER_ERROR
                     || status == TOO_MANY_REQUESTS
@@ -66,7 +66,7 @@ final class ProviderConnection {
             return new Answer(status, masked);
         }
 
-        /** In the provider's own words, which Microsoft Graph nests in an object. */
+        /** The provider's error message, which Microsoft Graph nests in an object. */
         String problem() {
             Stream<Object> parts =
                     json.get("error") instanceof Map<?, ?> nested

@@ -23,22 +23,14 @@ import org.jspecify.annotations.Nullable;
  * Turns a person whom the provider has authenticated into an API token, which works without the
  * provider.
  */
-final class SsoSessions {
+record SsoSessions(ControlAccess control, NodeId self) {
     private static final String NAME_PREFIX = "sso.";
     private static final String CREATOR_PREFIX = "sso:";
 
-    /** A further sign-in ends the person's oldest session. */
+    /** Beyond this limit, a sign-in ends the person's oldest session. */
     private static final int SESSIONS_PER_PERSON_MAX = 8;
 
     private static final int NAME_PART_MAX = 16;
-
-    private final ControlAccess control;
-    private final NodeId self;
-
-    SsoSessions(ControlAccess control, NodeId self) {
-        this.control = control;
-        this.self = self;
-    }
 
     /**
      * Empty unless a sign-in has created the token. A session's descendants inherit its creator

@@ -22,16 +22,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Requests about API tokens. */
-public final class TokenOperations {
+public record TokenOperations(ControlAccess control, Optional<ApiSecurity> security) {
     private static final Duration LIFETIME_MAX = Duration.ofDays(36_500);
-
-    private final ControlAccess control;
-    private final Optional<ApiSecurity> security;
-
-    public TokenOperations(ControlAccess control, Optional<ApiSecurity> security) {
-        this.control = control;
-        this.security = security;
-    }
 
     public List<Schemas.Token> list() {
         ControlState state = control.current();

@@ -26,22 +26,14 @@ import java.util.stream.Stream;
  * witness with an expired certificate cannot help to elect one. The caller is not authenticated: it
  * chooses neither the key nor the names, and the result is useless without the private key.
  */
-public final class WitnessCertificates {
+public record WitnessCertificates(ControlAccess control, Optional<ApiSecurity> security) {
     private static final String ENROLL = "run 'ashlar node enroll' on the witness";
-
-    private final ControlAccess control;
-    private final Optional<ApiSecurity> security;
 
     private record Request(
             NodeIdentity identity,
             PublicKey key,
             Optional<X509Certificate> former,
             Duration lifetime) {}
-
-    public WitnessCertificates(ControlAccess control, Optional<ApiSecurity> security) {
-        this.control = control;
-        this.security = security;
-    }
 
     public Schemas.WitnessCertificate renew(Schemas.RenewWitnessCertificate wanted) {
         ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);

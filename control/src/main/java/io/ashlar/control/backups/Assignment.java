@@ -2,6 +2,7 @@ package io.ashlar.control.backups;
 
 import io.ashlar.backup.Futures;
 import io.ashlar.common.Scheduler;
+import io.ashlar.control.core.Waits;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupPolicy;
@@ -64,11 +65,7 @@ record Assignment(
             if (Futures.await(outcome) instanceof Outcome.Applied) {
                 return;
             }
-            try {
-                scheduler.sleep(RETRY.toNanos());
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
+            Waits.sleep(scheduler, RETRY.toNanos());
         }
     }
 }

@@ -66,7 +66,7 @@ public final class BackupOperations {
         List<SeriesContents> all = read(state, name);
         List<Backup> backups = Catalog.backups(all);
         if (backups.isEmpty()) {
-            // An empty list would say that there are none.
+            // An empty list would wrongly imply that there are no backups.
             all.stream()
                     .map(SeriesContents::problem)
                     .filter(Objects::nonNull)

@@ -368,7 +368,7 @@ final class BackupWorker implements Runnable {
         assignment.update(findings.andThen(BackupWorker::end));
     }
 
-    /** Null if the credentials may not delete, which is a choice and no failure. */
+    /** Null if the credentials may not delete, which is deliberate and not a failure. */
     private @Nullable Inventory tryToPrune(Series series, Committed newest) {
         try {
             return new Pruner(series).prune(newest, Set.of());

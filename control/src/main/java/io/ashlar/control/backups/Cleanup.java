@@ -98,7 +98,7 @@ public final class Cleanup {
     private void prune(Series series) {
         ControlState state = control.current();
         Optional<Committed> newest = series.history().newest();
-        // A policy that does not know the newest backup has no say in the series.
+        // A policy's retention is not applied unless it knows the series' newest backup.
         Optional<BackupPolicy> writer =
                 writer(state, series.id())
                         .filter(policy ->

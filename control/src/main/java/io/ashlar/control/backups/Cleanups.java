@@ -20,7 +20,7 @@ import java.util.function.Function;
 
 /**
  * Runs one {@link Cleanup} at a time for each repository. It may take longer than a request, so it
- * continues in the background, and a repetition of the request waits for it again. Thread-safe.
+ * continues in the background, and a retry of the request waits for the same cleanup. Thread-safe.
  */
 public final class Cleanups {
     private static final Duration WAIT = Duration.ofSeconds(10);
@@ -53,7 +53,7 @@ public final class Cleanups {
     }
 
     /**
-     * @param request equal for repetitions
+     * @param request equal for retries of one request
      */
     public Schemas.BackupCleanup run(
             BackupRepository repository,

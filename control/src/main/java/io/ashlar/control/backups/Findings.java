@@ -34,7 +34,7 @@ final class Findings {
                                 next.ledger().isDeletionDenied()));
     }
 
-    /** Keeps the highest elements that the control state has room for. */
+    /** Keeps the highest elements, up to the control state's limit. */
     static <T> SortedSet<T> bounded(SortedSet<T> all) {
         return new TreeSet<>(all.reversed().stream().limit(Limits.BACKUP_RUNS_MAX).toList());
     }
@@ -71,7 +71,7 @@ final class Findings {
         return lost;
     }
 
-    /** Those of the lost backups that the repository does not have again. */
+    /** The lost backups that have not reappeared in the repository. */
     static SortedSet<String> stillLost(Repository repository, SortedSet<String> ids) {
         Map<String, Set<Long>> bySeries = new TreeMap<>();
         ids.forEach(each ->

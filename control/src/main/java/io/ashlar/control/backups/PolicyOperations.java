@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Requests about backup policies. */
-public final class PolicyOperations {
+public record PolicyOperations(ControlAccess control) {
     private static final BackupPolicy.Settings DEFAULTS =
             new BackupPolicy.Settings(
                     "",
@@ -34,12 +34,6 @@ public final class PolicyOperations {
                     new BackupPolicy.Keep(3, 7, 4, 6),
                     0,
                     Duration.ofDays(30).toSeconds());
-
-    private final ControlAccess control;
-
-    public PolicyOperations(ControlAccess control) {
-        this.control = control;
-    }
 
     public List<Schemas.BackupPolicy> list() {
         ControlState state = control.current();

@@ -7,12 +7,12 @@ import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.backup.store.StoreLocation;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.crypt.Secret;
 import io.ashlar.control.access.KeyOperations;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Peers;
 import io.ashlar.control.core.Timestamps;
 import io.ashlar.metadata.backups.BackupCommand;
@@ -31,32 +31,18 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Requests about backup repositories. */
-public final class RepositoryOperations {
+public record RepositoryOperations(
+        ControlAccess control,
+        NodeId self,
+        Peers peers,
+        KeyOperations keys,
+        Repositories repositories) {
 
     private static final int SECRET_MAX = 512;
 
-    /** A series would take the directories of a repository inside it for its own objects. */
+    /** A series would mistake the directories of a nested repository for its own objects. */
     private static final Pattern INSIDE_SERIES =
             Pattern.compile("(?i)/series/(.*/)?\\p{XDigit}{8}-[\\p{XDigit}-]{27}(/|$)");
-
-    private final ControlAccess control;
-    private final LocalNode local;
-    private final Peers peers;
-    private final KeyOperations keys;
-    private final Repositories repositories;
-
-    public RepositoryOperations(
-            ControlAccess control,
-            LocalNode local,
-            Peers peers,
-            KeyOperations keys,
-            Repositories repositories) {
-        this.control = control;
-        this.local = local;
-        this.peers = peers;
-        this.keys = keys;
-        this.repositories = repositories;
-    }
 
     public List<Schemas.BackupRepository> list() {
         return control.current().backups().repositories().values().stream()
@@ -199,10 +185,8 @@ public final class RepositoryOperations {
             List<Future<Schemas.RepositoryCheck>> checks = new ArrayList<>();
             for (NodeRecord node : state.servers()) {
                 checks.add(
-                        threads.submit(() ->
-                                node.id().equals(local.self().node())
-                                        ? check(name)
-                                        : check(node, name)));
+                        threads.submit(
+                                () -> node.id().equals(self) ? check(name) : check(node, name)));
             }
             return checks.stream().map(Futures::await).toList();
         }
@@ -217,7 +201,7 @@ public final class RepositoryOperations {
     }
 
     public Schemas.RepositoryCheck check(String name) {
-        int node = local.self().node().value();
+        int node = self.value();
         try {
             BackupRepository named = Repositories.named(control.current(), name);
             return repositories.with(

@@ -38,22 +38,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Requests that create a volume with an external base. */
-public final class RestoreOperations {
-    private final ControlAccess control;
-    private final VolumeOperations volumes;
-    private final JobStamps stamps;
-    private final Repositories repositories;
-
-    public RestoreOperations(
-            ControlAccess control,
-            VolumeOperations volumes,
-            JobStamps stamps,
-            Repositories repositories) {
-        this.control = control;
-        this.volumes = volumes;
-        this.stamps = stamps;
-        this.repositories = repositories;
-    }
+public record RestoreOperations(
+        ControlAccess control,
+        VolumeOperations volumes,
+        JobStamps stamps,
+        Repositories repositories) {
 
     public List<Schemas.Fill> list() {
         ControlState state = control.current();
@@ -208,19 +197,14 @@ public final class RestoreOperations {
         // Drivers identify volumes by their labels, so a copy under another name gets none.
         SortedMap<String, @Nullable String> labels =
                 name.equals(settings.name()) ? new TreeMap<>(settings.labels()) : null;
-        return new Schemas.CreateVolume(
-                name,
-                null,
-                settings.bytes(),
-                request.pool(),
-                null,
-                settings.logicalBlockBytes(),
-                null,
-                null,
-                Objects.requireNonNullElse(request.encrypted(), settings.isEncrypted()),
-                null,
-                labels,
-                null);
+        return Schemas.CreateVolume.builder()
+                .name(name)
+                .bytes(settings.bytes())
+                .pool(request.pool())
+                .logicalBlockBytes(settings.logicalBlockBytes())
+                .encrypted(Objects.requireNonNullElse(request.encrypted(), settings.isEncrypted()))
+                .labels(labels)
+                .build();
     }
 
     public Schemas.Fill importLive(Schemas.LiveImport request) {
@@ -229,19 +213,13 @@ public final class RestoreOperations {
         long bytes = repositories.call(address.toString(), () -> NbdImage.probe(address));
         return create(
                 command(
-                        new Schemas.CreateVolume(
-                                request.name(),
-                                null,
-                                Math.ceilDiv(bytes, Sizes.BLOCK_BYTES) * Sizes.BLOCK_BYTES,
-                                request.pool(),
-                                null,
-                                request.logicalBlockBytes(),
-                                null,
-                                null,
-                                request.encrypted(),
-                                null,
-                                null,
-                                null),
+                        Schemas.CreateVolume.builder()
+                                .name(request.name())
+                                .bytes(Math.ceilDiv(bytes, Sizes.BLOCK_BYTES) * Sizes.BLOCK_BYTES)
+                                .pool(request.pool())
+                                .logicalBlockBytes(request.logicalBlockBytes())
+                                .encrypted(request.encrypted())
+                                .build(),
                         new ExternalBase.OfNbd(url, bytes)),
                 null);
     }

@@ -1,32 +1,31 @@
 package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.api.Schemas.Condition;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.healing.Votes;
-import java.util.function.Consumer;
 
 /** The Raft quorum and the placement groups. */
 final class AvailabilityChecks {
     private AvailabilityChecks() {}
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
         if (!survey.isInTouch()) {
             int self = survey.self().value();
-            raise.accept(
-                    HealthCode.NO_QUORUM.about(
-                            Subjects.node(self),
-                            "node " + self + " has no contact with a Raft leader",
-                            HealthCode.NO_QUORUM_REMEDY));
+            raised.add(
+                    HealthCode.NO_QUORUM,
+                    Subjects.node(self),
+                    "node " + self + " has no contact with a Raft leader",
+                    HealthCode.NO_QUORUM_REMEDY);
         } else if (survey.groups().isEmpty()) {
-            raise.accept(
-                    HealthCode.NOT_FOUNDED.about(
-                            Subjects.CLUSTER,
-                            "the cluster is not founded yet",
-                            "start all of its voters; the first node's log says what it waits for"));
+            raised.add(
+                    HealthCode.NOT_FOUNDED,
+                    Subjects.CLUSTER,
+                    "the cluster is not founded yet",
+                    "start all of its voters; the first node's log says what it waits for");
         } else {
             // Only with a leader: a stale view would blame groups that others serve.
-            survey.groups().forEach((pool, groups) -> checkPool(pool, groups, raise));
-            checkQuorum(survey, raise);
+            survey.groups().forEach((pool, groups) -> checkPool(pool, groups, raised));
+            checkQuorum(survey, raised);
         }
     }
 
@@ -34,15 +33,15 @@ final class AvailabilityChecks {
      * A cluster of one or two nodes cannot have a spare voter. It is warned only if a pool is meant
      * to survive the loss of one of the two.
      */
-    private static void checkQuorum(ClusterSurvey survey, Consumer<Condition> raise) {
+    private static void checkQuorum(ClusterSurvey survey, Raised raised) {
         if (survey.nodes().size() == 2
                 && survey.state().pools().values().stream()
                         .anyMatch(pool -> pool.replicas() > 1 && pool.inSyncMin() == 1)) {
-            raise.accept(
-                    HealthCode.QUORUM_AT_RISK.about(
-                            Subjects.CLUSTER,
-                            "two servers have no witness, so neither continues without the other",
-                            "stop neither, and add a witness with 'ashlar node join --witness'"));
+            raised.add(
+                    HealthCode.QUORUM_AT_RISK,
+                    Subjects.CLUSTER,
+                    "two servers have no witness, so neither continues without the other",
+                    "stop neither, and add a witness with 'ashlar node join --witness'");
         }
         Quorum quorum = Quorum.of(survey);
         if (quorum.spare() > 0 || survey.nodes().size() < Votes.WANTED) {
@@ -52,40 +51,39 @@ final class AvailabilityChecks {
                 "the Raft majority has no spare: %s of %s voters are known to work"
                         .formatted(quorum.working().size(), quorum.voters().size());
         if (quorum.missing().isEmpty()) {
-            raise.accept(
-                    HealthCode.QUORUM_AT_RISK.about(
-                            Subjects.CLUSTER,
-                            message,
-                            "stop no voter; a spare needs three nodes that are up and active, and"
-                                    + " 'ashlar cluster set --voters' above 1"));
+            raised.add(
+                    HealthCode.QUORUM_AT_RISK,
+                    Subjects.CLUSTER,
+                    message,
+                    "stop no voter; a spare needs three nodes that are up and active, and"
+                            + " 'ashlar cluster set --voters' above 1");
         }
         for (int node : quorum.missing()) {
-            raise.accept(
-                    HealthCode.QUORUM_AT_RISK.about(
-                            Subjects.node(node),
-                            message + ", and node " + node + " is not",
-                            "stop no other voter; bring it back, or move its vote with 'ashlar node"
-                                    + " rebuild %s'".formatted(node)));
+            raised.add(
+                    HealthCode.QUORUM_AT_RISK,
+                    Subjects.node(node),
+                    message + ", and node " + node + " is not",
+                    "stop no other voter; bring it back, or move its vote with 'ashlar node"
+                            + " rebuild %s'".formatted(node));
         }
     }
 
-    private static void checkPool(String pool, Schemas.Groups groups, Consumer<Condition> raise) {
+    private static void checkPool(String pool, Schemas.Groups groups, Raised raised) {
         String message = "pool %s: %s of %s placement groups are %s";
         if (groups.unavailable() > 0) {
-            raise.accept(
-                    HealthCode.GROUPS_UNAVAILABLE.about(
-                            Subjects.pool(pool),
-                            message.formatted(
-                                    pool, groups.unavailable(), groups.total(), "unavailable"),
-                            "start the nodes that are down; 'ashlar status' gives the reasons"));
+            raised.add(
+                    HealthCode.GROUPS_UNAVAILABLE,
+                    Subjects.pool(pool),
+                    message.formatted(pool, groups.unavailable(), groups.total(), "unavailable"),
+                    "start the nodes that are down; 'ashlar status' gives the reasons");
         }
         if (groups.degraded() > 0) {
-            raise.accept(
-                    HealthCode.GROUPS_DEGRADED.about(
-                            Subjects.pool(pool),
-                            message.formatted(pool, groups.degraded(), groups.total(), "degraded"),
-                            "bring back the missing nodes or disks, and wait for the catch-up;"
-                                    + " 'ashlar job list' shows rebuilds"));
+            raised.add(
+                    HealthCode.GROUPS_DEGRADED,
+                    Subjects.pool(pool),
+                    message.formatted(pool, groups.degraded(), groups.total(), "degraded"),
+                    "bring back the missing nodes or disks, and wait for the catch-up;"
+                            + " 'ashlar job list' shows rebuilds");
         }
     }
 }

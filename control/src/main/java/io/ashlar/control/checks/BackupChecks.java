@@ -3,6 +3,7 @@ package io.ashlar.control.checks;
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.backup.Backup;
 import io.ashlar.common.NodeId;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRun;
 import io.ashlar.metadata.backups.BackupStatus;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Checks backup policies. */
@@ -30,7 +30,7 @@ public final class BackupChecks {
 
     private BackupChecks() {}
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
         ControlState state = survey.state();
         for (BackupPolicy policy : state.backups().policies().values()) {
             String subject = "policy/" + policy.name();
@@ -38,11 +38,10 @@ public final class BackupChecks {
             BackupStatus status = policy.status();
             List<VolumeRecord> members = policy.members(state);
             if (!status.error().isEmpty()) {
-                raise.accept(
-                        about(
-                                HealthCode.VOLUME_BACKUP_FAILED,
-                                subject,
-                                start + " has failed: " + status.error()));
+                raised.add(
+                        HealthCode.VOLUME_BACKUP_FAILED,
+                        subject,
+                        start + " has failed: " + status.error());
             }
             if (survey.nowMillis() > deadlineMillis(policy)
                     && members.stream()
@@ -53,35 +52,31 @@ public final class BackupChecks {
                                         "the newest is from "
                                                 + Instant.ofEpochSecond(run.millis() / 1000))
                                 .orElse("it has none");
-                raise.accept(
-                        HealthCode.VOLUME_BACKUP_OVERDUE.about(
-                                subject,
-                                start + " is overdue: " + newest,
-                                "'ashlar backup status' shows its progress; raise its rate limit or its period if it is too slow"));
+                raised.add(
+                        HealthCode.VOLUME_BACKUP_OVERDUE,
+                        subject,
+                        start + " is overdue: " + newest,
+                        "'ashlar backup status' shows its progress; raise its rate limit or its period if it is too slow");
             }
             damage(status)
                     .ifPresent(text ->
-                            raise.accept(
-                                    about(
-                                            HealthCode.VOLUME_BACKUP_DAMAGED,
-                                            subject,
-                                            start + text)));
+                            raised.add(HealthCode.VOLUME_BACKUP_DAMAGED, subject, start + text));
             if (!status.ledger().lostBackups().isEmpty()) {
                 SortedSet<String> lost = status.ledger().lostBackups();
-                raise.accept(
-                        HealthCode.VOLUME_BACKUP_LOST.about(
-                                subject,
-                                "repository %s has lost %s backups of policy %s: %s"
-                                        .formatted(
-                                                policy.settings().repository(),
-                                                lost.size(),
-                                                policy.name(),
-                                                some(lost)),
-                                "put its objects back and run 'ashlar backup verify %s', or accept the loss with 'ashlar backup policy set %s --forget-lost'"
-                                        .formatted(policy.name(), policy.name())));
+                raised.add(
+                        HealthCode.VOLUME_BACKUP_LOST,
+                        subject,
+                        "repository %s has lost %s backups of policy %s: %s"
+                                .formatted(
+                                        policy.settings().repository(),
+                                        lost.size(),
+                                        policy.name(),
+                                        some(lost)),
+                        "put its objects back and run 'ashlar backup verify %s', or accept the loss with 'ashlar backup policy set %s --forget-lost'"
+                                .formatted(policy.name(), policy.name()));
             }
-            checkLostVolumes(state, policy, members.isEmpty(), raise);
-            checkSkipped(state, policy, members, raise);
+            checkLostVolumes(state, policy, members.isEmpty(), raised);
+            checkSkipped(state, policy, members, raised);
         }
     }
 
@@ -109,7 +104,7 @@ public final class BackupChecks {
     }
 
     private static void checkLostVolumes(
-            ControlState state, BackupPolicy policy, boolean isEmpty, Consumer<Condition> raise) {
+            ControlState state, BackupPolicy policy, boolean isEmpty, Raised raised) {
         Map<BackupPolicy.Loss, List<String>> lost = new EnumMap<>(BackupPolicy.Loss.class);
         policy.lostVolumes(state)
                 .forEach((name, loss) ->
@@ -129,19 +124,19 @@ public final class BackupChecks {
                                                     + Limits.VOLUMES_PER_BACKUP_MAX
                                                     + " volumes)";
                                 }));
-        raise.accept(
-                HealthCode.VOLUME_NOT_BACKED_UP.about(
-                        "policy/" + policy.name(),
-                        "backup policy "
+        raised.add(
+                HealthCode.VOLUME_NOT_BACKED_UP,
+                "policy/" + policy.name(),
+                "backup policy "
+                        + policy.name()
+                        + (lost.isEmpty()
+                                ? " has no volume"
+                                : " does not back up " + String.join(" and ", parts)),
+                lost.containsKey(BackupPolicy.Loss.OVER_LIMIT)
+                        ? "divide its volumes among several policies"
+                        : "name or select its volumes again with 'ashlar backup policy set "
                                 + policy.name()
-                                + (lost.isEmpty()
-                                        ? " has no volume"
-                                        : " does not back up " + String.join(" and ", parts)),
-                        lost.containsKey(BackupPolicy.Loss.OVER_LIMIT)
-                                ? "divide its volumes among several policies"
-                                : "name or select its volumes again with 'ashlar backup policy set "
-                                        + policy.name()
-                                        + "', or delete the policy"));
+                                + "', or delete the policy");
     }
 
     private static String some(Collection<String> names) {
@@ -162,18 +157,15 @@ public final class BackupChecks {
     }
 
     private static void checkSkipped(
-            ControlState state,
-            BackupPolicy policy,
-            List<VolumeRecord> members,
-            Consumer<Condition> raise) {
+            ControlState state, BackupPolicy policy, List<VolumeRecord> members, Raised raised) {
         for (VolumeRecord volume : members) {
             if (state.isIncomplete(volume.id()) && !state.mirrors().isStandby(volume.id())) {
-                raise.accept(
-                        HealthCode.SCHEDULE_SKIPS_VOLUME.about(
-                                Subjects.volume(volume.name()),
-                                "backup policy %s skips volume %s, which is being imported or restored"
-                                        .formatted(policy.name(), volume.name()),
-                                "wait until that is complete"));
+                raised.add(
+                        HealthCode.SCHEDULE_SKIPS_VOLUME,
+                        Subjects.volume(volume.name()),
+                        "backup policy %s skips volume %s, which is being imported or restored"
+                                .formatted(policy.name(), volume.name()),
+                        "wait until that is complete");
             }
         }
     }
@@ -182,16 +174,8 @@ public final class BackupChecks {
      * @param problem in the form "problem; remedy"
      */
     public static Condition stalled(NodeId node, String volume, String problem) {
-        return about(
-                HealthCode.RESTORE_STALLED,
+        return HealthCode.RESTORE_STALLED.about(
                 Subjects.volume(volume),
                 "node " + node.value() + " cannot fill volume " + volume + ": " + problem);
-    }
-
-    static Condition about(HealthCode code, String subject, String text) {
-        int end = text.lastIndexOf("; ");
-        return end < 0
-                ? code.about(subject, text, "the node's log has more")
-                : code.about(subject, text.substring(0, end), text.substring(end + 2));
     }
 }

@@ -69,7 +69,7 @@ public final class Causes {
 
     private Causes(ClusterSurvey survey, Collection<Condition> conditions) {
         this.survey = survey;
-        rules = new HealthRules(survey.state(), survey.answers(), survey.heard());
+        rules = survey.rules();
         outages =
                 conditions.stream()
                         .filter(each -> isOutage(each.code()))
@@ -108,16 +108,7 @@ public final class Causes {
             groups.computeIfAbsent(
                             Objects.requireNonNullElse(cause, key(condition)),
                             _ -> new ArrayList<>())
-                    .add(
-                            new Condition(
-                                    condition.code(),
-                                    condition.severity(),
-                                    condition.subject(),
-                                    condition.message(),
-                                    condition.effect(),
-                                    condition.remedy(),
-                                    condition.mutedUntil(),
-                                    cause));
+                    .add(condition.toBuilder().cause(cause).build());
         }
         groups.values()
                 .forEach(group ->
@@ -134,7 +125,7 @@ public final class Causes {
                 .toList();
     }
 
-    private static Severity severity(Condition condition) {
+    static Severity severity(Condition condition) {
         return Severity.valueOf(condition.severity());
     }
 

@@ -1,26 +1,23 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.Schemas.Condition;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.health.NotificationChannel;
-import java.util.function.Consumer;
 
 /** Checks that notifications are delivered. */
 final class ChannelChecks {
     private ChannelChecks() {}
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
         for (NotificationChannel channel : survey.state().administration().channels().values()) {
             if (!channel.error().isEmpty()) {
-                raise.accept(
-                        HealthCode.NOTIFICATION_FAILED.about(
-                                "channel/" + channel.name(),
-                                "a message to channel "
-                                        + channel.name()
-                                        + " was not delivered: "
-                                        + channel.error(),
-                                "correct that, and run 'ashlar notify test "
-                                        + channel.name()
-                                        + "'"));
+                raised.add(
+                        HealthCode.NOTIFICATION_FAILED,
+                        "channel/" + channel.name(),
+                        "a message to channel "
+                                + channel.name()
+                                + " was not delivered: "
+                                + channel.error(),
+                        "correct that, and run 'ashlar notify test " + channel.name() + "'");
             }
         }
     }

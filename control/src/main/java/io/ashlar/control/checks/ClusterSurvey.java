@@ -2,6 +2,7 @@ package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
+import io.ashlar.control.views.HealthRules;
 import io.ashlar.metadata.planning.Links.Link;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
@@ -34,4 +35,9 @@ public record ClusterSurvey(
         SortedSet<Link> lostLinks,
         List<Schemas.Job> jobs,
         long askedMillis,
-        long nowMillis) {}
+        long nowMillis) {
+
+    HealthRules rules() {
+        return new HealthRules(state, answers, heard);
+    }
+}

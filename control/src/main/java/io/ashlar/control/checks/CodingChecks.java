@@ -1,9 +1,9 @@
 package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.ErasureCode;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.control.views.HealthRules;
 import io.ashlar.metadata.cluster.FragmentLayout;
 import io.ashlar.metadata.cluster.FragmentRedundancy;
@@ -15,7 +15,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** The fragments of erasure-coded pools. */
@@ -26,14 +25,14 @@ public final class CodingChecks {
     public static SortedMap<String, Integer> failuresSurvived(ClusterSurvey survey) {
         SortedMap<String, Integer> survived = new TreeMap<>();
         codedPools(survey)
-                .forEach(pool -> survived.put(pool.name(), rules(survey).failuresSurvived(pool)));
+                .forEach(pool -> survived.put(pool.name(), survey.rules().failuresSurvived(pool)));
         return survived;
     }
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
         for (Pool pool : codedPools(survey)) {
-            checkFragments(pool, rules(survey), raise);
-            checkProgress(pool, survey, raise);
+            checkFragments(pool, survey.rules(), raised);
+            checkProgress(pool, survey, raised);
         }
     }
 
@@ -44,11 +43,7 @@ public final class CodingChecks {
                 .toList();
     }
 
-    private static HealthRules rules(ClusterSurvey survey) {
-        return new HealthRules(survey.state(), survey.answers(), survey.heard());
-    }
-
-    private static void checkFragments(Pool pool, HealthRules rules, Consumer<Condition> raise) {
+    private static void checkFragments(Pool pool, HealthRules rules, Raised raised) {
         FragmentRedundancy reachable = rules.reachableFragments(pool);
         SortedSet<String> missing = reachable.missingDomains();
         String subject = Subjects.pool(pool.name());
@@ -59,58 +54,55 @@ public final class CodingChecks {
                                 .formatted(pool.name(), String.join(", ", missing));
         int spare = Math.max(0, rules.failuresSurvived(pool));
         if (reachable.isExceeded()) {
-            raise.accept(
-                    HealthCode.FRAGMENTS_UNAVAILABLE.about(
-                            subject,
-                            problem + ", which is more than its code survives",
-                            "bring back the missing nodes or disks, and erase none of them"));
+            raised.add(
+                    HealthCode.FRAGMENTS_UNAVAILABLE,
+                    subject,
+                    problem + ", which is more than its code survives",
+                    "bring back the missing nodes or disks, and erase none of them");
         } else if (!missing.isEmpty() || pool.damage().damagedFragments() > 0) {
-            raise.accept(
-                    HealthCode.FRAGMENTS_DEGRADED.about(
-                            subject,
-                            "%s; its encoded data survives %s more %s"
-                                    .formatted(problem, spare, spare == 1 ? "failure" : "failures"),
-                            missing.isEmpty()
-                                    ? "free space or add disks, and start the nodes that are down"
-                                    : "bring back the missing nodes or disks, or wait for the rebuild; 'ashlar pool show' has its progress"));
+            raised.add(
+                    HealthCode.FRAGMENTS_DEGRADED,
+                    subject,
+                    "%s; its encoded data survives %s more %s"
+                            .formatted(problem, spare, spare == 1 ? "failure" : "failures"),
+                    missing.isEmpty()
+                            ? "free space or add disks, and start the nodes that are down"
+                            : "bring back the missing nodes or disks, or wait for the rebuild; 'ashlar pool show' has its progress");
         }
         SortedSet<String> unverified =
                 new TreeSet<>(rules.verifiedFragments(pool, Set.of()).missingDomains());
         unverified.removeAll(missing);
         if (!unverified.isEmpty()) {
-            raise.accept(
-                    HealthCode.FRAGMENTS_UNVERIFIED.about(
-                            subject,
-                            "pool %s: the fragments in failure domains %s are being verified; %s of %s placement groups are left"
-                                    .formatted(
-                                            pool.name(),
-                                            String.join(", ", unverified),
-                                            pool.inventory().unchecked().size(),
-                                            pool.pgCount()),
-                            "wait, and stop a node only if 'ashlar node ok-to-stop' agrees"));
+            raised.add(
+                    HealthCode.FRAGMENTS_UNVERIFIED,
+                    subject,
+                    "pool %s: the fragments in failure domains %s are being verified; %s of %s placement groups are left"
+                            .formatted(
+                                    pool.name(),
+                                    String.join(", ", unverified),
+                                    pool.inventory().unchecked().size(),
+                                    pool.pgCount()),
+                    "wait, and stop a node only if 'ashlar node ok-to-stop' agrees");
         }
     }
 
-    private static void checkProgress(Pool pool, ClusterSurvey survey, Consumer<Condition> raise) {
+    private static void checkProgress(Pool pool, ClusterSurvey survey, Raised raised) {
         PoolCoding coding = pool.coding();
         ErasureCode code = coding.code().orElse(null);
         if (code != null && !coding.canEncode()) {
-            raise.accept(
-                    HealthCode.ENCODING_BLOCKED.about(
-                            "pool/" + pool.name(),
-                            "pool %s: code %s needs %s failure domains with active nodes, and there are %s"
-                                    .formatted(
-                                            pool.name(),
-                                            code,
-                                            code.width(),
-                                            coding.layout().openDomains()),
-                            "add or uncordon a node, or choose a narrower code with 'ashlar pool set --code'"));
+            raised.add(
+                    HealthCode.ENCODING_BLOCKED,
+                    "pool/" + pool.name(),
+                    "pool %s: code %s needs %s failure domains with active nodes, and there are %s"
+                            .formatted(
+                                    pool.name(), code, code.width(), coding.layout().openDomains()),
+                    "add or uncordon a node, or choose a narrower code with 'ashlar pool set --code'");
         } else {
-            checkSpace(pool, survey, raise);
+            checkSpace(pool, survey, raised);
         }
     }
 
-    private static void checkSpace(Pool pool, ClusterSurvey survey, Consumer<Condition> raise) {
+    private static void checkSpace(Pool pool, ClusterSurvey survey, Raised raised) {
         ErasureCode code = pool.coding().code().orElse(null);
         // Until then, primaries know only the free percentage of a member's fullest device.
         boolean goesByPercent = code == null && survey.state().versions().active() < 4;
@@ -130,20 +122,20 @@ public final class CodingChecks {
                         .distinct()
                         .count();
         if (code != null && domains < code.width()) {
-            raise.accept(
-                    HealthCode.ENCODING_BLOCKED.about(
-                            "pool/" + pool.name(),
-                            "pool %s: code %s needs free space in %s failure domains, and %s have some"
-                                    .formatted(pool.name(), code, code.width(), domains),
-                            "add disks to the full nodes, delete data, or change the code with 'ashlar pool set --code'"));
+            raised.add(
+                    HealthCode.ENCODING_BLOCKED,
+                    "pool/" + pool.name(),
+                    "pool %s: code %s needs free space in %s failure domains, and %s have some"
+                            .formatted(pool.name(), code, code.width(), domains),
+                    "add disks to the full nodes, delete data, or change the code with 'ashlar pool set --code'");
         } else if (code == null
                 && (goesByPercent ? !low.isEmpty() : hasReplicaOn(pool, low, survey))) {
-            raise.accept(
-                    HealthCode.ENCODING_BLOCKED.about(
-                            "pool/" + pool.name(),
-                            "pool %s: decoding waits, since a device has too little free space"
-                                    .formatted(pool.name()),
-                            "add disks, or set a code again with 'ashlar pool set --code'"));
+            raised.add(
+                    HealthCode.ENCODING_BLOCKED,
+                    "pool/" + pool.name(),
+                    "pool %s: decoding waits, since a device has too little free space"
+                            .formatted(pool.name()),
+                    "add disks, or set a code again with 'ashlar pool set --code'");
         }
     }
 

@@ -1,9 +1,9 @@
 package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.GroupDamage.Kind;
 import io.ashlar.metadata.cluster.GroupDamage.Range;
@@ -17,46 +17,45 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Names the volumes and ranges that cannot be read, from the recorded damage and from scrubs. */
 final class DamageChecks {
     private static final int RANGES_NAMED = 6;
 
-    /** The ranges of one message are joined whichever volume has them. */
+    /** A placeholder, so that the ranges of one message are merged regardless of their volume. */
     private static final VolumeId ANY = new VolumeId(1);
 
     private DamageChecks() {}
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
         ControlState state = survey.state();
         SortedMap<String, List<Range>> lost = byName(state, Kind.LOST);
         addScrubbed(survey, lost);
         lost.forEach((volume, ranges) ->
-                raise.accept(
-                        HealthCode.BLOCKS_LOST.about(
-                                Subjects.volume(volume),
-                                describe(volume, ranges, "have no intact copy"),
-                                "bring back missing disks, if there are any. Otherwise write or discard only the blocks whose reads fail, since a range may include intact ones, and delete the snapshots that have them")));
+                raised.add(
+                        HealthCode.BLOCKS_LOST,
+                        Subjects.volume(volume),
+                        describe(volume, ranges, "have no intact copy"),
+                        "bring back missing disks, if there are any. Otherwise write or discard only the blocks whose reads fail, since a range may include intact ones, and delete the snapshots that have them"));
         byName(state, Kind.UNAVAILABLE)
                 .forEach((volume, ranges) ->
-                        raise.accept(
-                                HealthCode.FRAGMENTS_UNAVAILABLE.about(
-                                        Subjects.volume(volume),
-                                        describe(
-                                                volume,
-                                                ranges,
-                                                "have damaged fragments, and others on nodes that are down"),
-                                        "start the nodes that are down, or give one up with 'ashlar node remove --accept-data-loss'")));
+                        raised.add(
+                                HealthCode.FRAGMENTS_UNAVAILABLE,
+                                Subjects.volume(volume),
+                                describe(
+                                        volume,
+                                        ranges,
+                                        "have damaged fragments, and others on nodes that are down"),
+                                "start the nodes that are down, or give one up with 'ashlar node remove --accept-data-loss'"));
         for (Pool pool : state.pools().values()) {
             if (pool.damage().isPartial() && !pool.damage().ranges(Kind.LOST).isEmpty()) {
-                raise.accept(
-                        HealthCode.BLOCKS_LOST.about(
-                                Subjects.pool(pool.name()),
-                                "pool %s: more volumes have damaged blocks than can be listed"
-                                        .formatted(pool.name()),
-                                "bring back missing disks, if there are any; the other volumes appear as the listed ones are restored or deleted"));
+                raised.add(
+                        HealthCode.BLOCKS_LOST,
+                        Subjects.pool(pool.name()),
+                        "pool %s: more volumes have damaged blocks than can be listed"
+                                .formatted(pool.name()),
+                        "bring back missing disks, if there are any; the other volumes appear as the listed ones are restored or deleted");
             }
         }
     }

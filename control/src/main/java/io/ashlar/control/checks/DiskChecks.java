@@ -1,7 +1,7 @@
 package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.api.Schemas.Condition;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +25,10 @@ public final class DiskChecks {
 
     private static final int SUFFIX_MAX = 60;
 
-    /** A disk and its devices. Failed ones count, so that a disk's death resolves nothing. */
+    /**
+     * A disk and its devices. Failed devices are included, so that a disk's failure does not clear
+     * its conditions.
+     */
     private record Use(Schemas.Disk disk, String subject, List<Schemas.Device> devices) {
         /** A failed device has an old report. */
         Use and(Use other) {
@@ -40,7 +42,10 @@ public final class DiskChecks {
             return devices.stream().filter(device -> device.failure() == null).toList();
         }
 
-        /** A disk that sleeps or does not answer says nothing about the collector. */
+        /**
+         * An old report of a sleeping or unresponsive disk does not mean that the collector has
+         * failed.
+         */
         boolean isStale(long nowMillis) {
             String at = disk.reportedAt();
             return at != null
@@ -52,12 +57,9 @@ public final class DiskChecks {
 
     private DiskChecks() {}
 
-    /** Raises a disk's conditions once, also if it has several devices. */
+    /** Raises a disk's conditions once, even if it has several devices. */
     static void check(
-            int node,
-            List<Schemas.Device> devices,
-            @Nullable Long nowMillis,
-            Consumer<Condition> raise) {
+            int node, List<Schemas.Device> devices, @Nullable Long nowMillis, Raised raised) {
         Map<String, Use> uses = new LinkedHashMap<>();
         for (Schemas.Device device : devices) {
             for (Schemas.Disk disk : disksOf(device)) {
@@ -68,19 +70,20 @@ public final class DiskChecks {
                         Use::and);
             }
         }
-        uses.values().forEach(use -> check(node, use, raise));
+        uses.values().forEach(use -> check(node, use, raised));
         if (nowMillis != null && uses.values().stream().anyMatch(use -> use.isStale(nowMillis))) {
-            raise.accept(
-                    HealthCode.SMART_REPORTS_STALE.about(
-                            Subjects.node(node),
-                            "node %s has SMART reports that are over %s hours old"
-                                    .formatted(node, REPORT_AGE_MAX.toHours()),
-                            "see 'systemctl status ashlar-smart.timer ashlar-smart.service' there"));
+            raised.add(
+                    HealthCode.SMART_REPORTS_STALE,
+                    Subjects.node(node),
+                    "node %s has SMART reports that are over %s hours old"
+                            .formatted(node, REPORT_AGE_MAX.toHours()),
+                    "see 'systemctl status ashlar-smart.timer ashlar-smart.service' there");
         }
     }
 
     /**
-     * A device's further disks have subjects of their own, to be announced and muted separately.
+     * Each additional disk of a device has its own subject, so that it is reported and muted
+     * separately.
      */
     private static String subject(Schemas.Device device, Schemas.Disk disk) {
         String subject = "device/" + device.id();
@@ -92,7 +95,7 @@ public final class DiskChecks {
                 : subject + "/" + suffix.substring(Math.max(0, suffix.length() - SUFFIX_MAX));
     }
 
-    private static void check(int node, Use use, Consumer<Condition> raise) {
+    private static void check(int node, Use use, Raised raised) {
         Schemas.Disk disk = use.disk();
         String name = "node " + node + ": disk " + describe(disk);
         String since =
@@ -102,28 +105,28 @@ public final class DiskChecks {
                                 .formatted(disk.reportedAt(), disk.unanswered());
         String remedy = remedy(node, use.working());
         if (disk.status().equals(FAILING)) {
-            raise.accept(
-                    HealthCode.DISK_FAILING.about(
-                            use.subject(),
-                            name + " is failing: " + disk.problem() + since,
-                            remedy));
+            raised.add(
+                    HealthCode.DISK_FAILING,
+                    use.subject(),
+                    name + " is failing: " + disk.problem() + since,
+                    remedy);
         } else if (disk.status().equals(WORN)) {
-            raise.accept(
-                    HealthCode.DISK_WORN.about(
-                            use.subject(),
-                            name + " is worn: " + disk.problem() + since,
-                            use.working().isEmpty()
-                                    ? remedy
-                                    : "mute this while the figure is stable; otherwise " + remedy));
+            raised.add(
+                    HealthCode.DISK_WORN,
+                    use.subject(),
+                    name + " is worn: " + disk.problem() + since,
+                    use.working().isEmpty()
+                            ? remedy
+                            : "mute this while the figure is stable; otherwise " + remedy);
         }
         if (!use.working().isEmpty()) {
             heat(disk)
                     .ifPresent(heat ->
-                            raise.accept(
-                                    HealthCode.DISK_HOT.about(
-                                            use.subject(),
-                                            name + heat + since,
-                                            "check the server's fans and airflow")));
+                            raised.add(
+                                    HealthCode.DISK_HOT,
+                                    use.subject(),
+                                    name + heat + since,
+                                    "check the server's fans and airflow"));
         }
     }
 

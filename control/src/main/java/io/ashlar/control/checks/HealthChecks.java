@@ -13,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Runs all checks, and applies the mutes. The result feeds status, the API and the metrics. */
@@ -34,6 +33,29 @@ public final class HealthChecks {
     private static final Set<HealthCode> NODE_OUTAGES =
             Set.of(HealthCode.NODE_DOWN, HealthCode.NODE_STALLED, HealthCode.NODE_OUT_OF_TOUCH);
 
+    /**
+     * The conditions that the checks have found, in order. Several nodes may report the same one.
+     */
+    static final class Raised {
+        private final Set<Condition> conditions = new LinkedHashSet<>();
+
+        void add(Condition condition) {
+            conditions.add(condition);
+        }
+
+        void add(HealthCode code, String subject, String message, String remedy) {
+            add(code.about(subject, message, remedy));
+        }
+
+        void add(HealthCode code, String subject, String problemAndRemedy) {
+            add(code.about(subject, problemAndRemedy));
+        }
+
+        List<Condition> all() {
+            return List.copyOf(conditions);
+        }
+    }
+
     private HealthChecks() {}
 
     public static HealthReport report(ClusterSurvey survey) {
@@ -52,7 +74,7 @@ public final class HealthChecks {
         String status =
                 conditions.stream()
                         .filter(HealthChecks::needsAttention)
-                        .map(HealthChecks::severity)
+                        .map(Causes::severity)
                         .max(Comparator.naturalOrder())
                         .map(Severity::name)
                         .orElse(OK);
@@ -73,48 +95,38 @@ public final class HealthChecks {
                 .toList();
     }
 
-    private static Set<Condition> check(ClusterSurvey survey) {
-        Set<Condition> found = new LinkedHashSet<>(); // several nodes may report the same one
-        Consumer<Condition> raise = found::add;
-        AvailabilityChecks.run(survey, raise);
-        LayoutChecks.run(survey, raise);
-        CodingChecks.run(survey, raise);
-        NodeChecks.run(survey, raise);
+    private static List<Condition> check(ClusterSurvey survey) {
+        var raised = new Raised();
+        AvailabilityChecks.run(survey, raised);
+        LayoutChecks.run(survey, raised);
+        CodingChecks.run(survey, raised);
+        NodeChecks.run(survey, raised);
 
-        LinkChecks.run(survey, raise);
-        StorageChecks.run(survey, raise);
-        DamageChecks.run(survey, raise);
-        KeyChecks.run(survey, raise);
-        SnapshotChecks.run(survey, raise);
-        LockChecks.run(survey, raise);
-        BackupChecks.run(survey, raise);
-        MirrorChecks.run(survey, raise);
-        JobChecks.run(survey, raise);
-        ChannelChecks.run(survey, raise);
-        UpgradeChecks.run(survey, raise);
-        RecoveryChecks.run(survey, raise);
+        LinkChecks.run(survey, raised);
+        StorageChecks.run(survey, raised);
+        DamageChecks.run(survey, raised);
+        KeyChecks.run(survey, raised);
+        SnapshotChecks.run(survey, raised);
+        LockChecks.run(survey, raised);
+        BackupChecks.run(survey, raised);
+        MirrorChecks.run(survey, raised);
+        JobChecks.run(survey, raised);
+        ChannelChecks.run(survey, raised);
+        UpgradeChecks.run(survey, raised);
+        RecoveryChecks.run(survey, raised);
         for (var answer : survey.answers().values()) {
             if (answer.conditions() != null) {
-                found.addAll(answer.conditions());
+                answer.conditions().forEach(raised::add);
             }
         }
-        return found;
+        return raised.all();
     }
 
     private static Condition applyMutes(Condition condition, List<HealthMute> mutes) {
         return mutes.stream()
                 .filter(mute -> covers(mute, condition))
                 .max(Comparator.comparingLong(HealthMute::untilMillis))
-                .map(mute ->
-                        new Condition(
-                                condition.code(),
-                                condition.severity(),
-                                condition.subject(),
-                                condition.message(),
-                                condition.effect(),
-                                condition.remedy(),
-                                view(mute).until(),
-                                condition.cause()))
+                .map(mute -> condition.toBuilder().mutedUntil(view(mute).until()).build())
                 .orElse(condition);
     }
 
@@ -157,10 +169,6 @@ public final class HealthChecks {
     }
 
     private static boolean needsAttention(Condition condition) {
-        return condition.mutedUntil() == null && severity(condition) != Severity.INFO;
-    }
-
-    private static Severity severity(Condition condition) {
-        return Severity.valueOf(condition.severity());
+        return condition.mutedUntil() == null && Causes.severity(condition) != Severity.INFO;
     }
 }

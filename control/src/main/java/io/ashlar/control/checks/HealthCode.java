@@ -139,4 +139,14 @@ public enum HealthCode {
     public Condition about(String subject, String message, String remedy) {
         return new Condition(name(), severity.name(), subject, message, effect, remedy, null, null);
     }
+
+    /**
+     * @param text in the form "problem; remedy"
+     */
+    Condition about(String subject, String text) {
+        int end = text.lastIndexOf("; ");
+        return end < 0
+                ? about(subject, text, "the node's log has more")
+                : about(subject, text.substring(0, end), text.substring(end + 2));
+    }
 }

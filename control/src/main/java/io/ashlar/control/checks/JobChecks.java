@@ -1,12 +1,11 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.Schemas.Condition;
 import io.ashlar.api.Schemas.Job;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.function.Consumer;
 
 /** Jobs that have failed or make no progress. */
 final class JobChecks {
@@ -14,29 +13,28 @@ final class JobChecks {
 
     private JobChecks() {}
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
         for (Job job : survey.jobs()) {
             String subject = "job/" + job.id();
             String name = "job %s (%s)".formatted(job.id(), job.kind().toLowerCase(Locale.ROOT));
             if (job.state().equals("FAILED") && stillMatters(survey, job)) {
-                raise.accept(
-                        HealthCode.JOB_FAILED.about(
-                                subject,
-                                "%s of volume %s failed: %s"
-                                        .formatted(name, job.volume(), job.note()),
-                                "start it again"));
+                raised.add(
+                        HealthCode.JOB_FAILED,
+                        subject,
+                        "%s of volume %s failed: %s".formatted(name, job.volume(), job.note()),
+                        "start it again");
             } else if (job.state().equals("PAUSED")) {
-                raise.accept(
-                        HealthCode.JOB_WAITING.about(
-                                subject,
-                                name + " is paused",
-                                "continue it with 'ashlar job resume " + job.id() + "'"));
+                raised.add(
+                        HealthCode.JOB_WAITING,
+                        subject,
+                        name + " is paused",
+                        "continue it with 'ashlar job resume " + job.id() + "'");
             } else if (job.state().equals("RUNNING") && job.note() != null) {
-                raise.accept(
-                        HealthCode.JOB_WAITING.about(
-                                subject,
-                                name + " waits: " + job.note(),
-                                "remove the cause; the job then continues"));
+                raised.add(
+                        HealthCode.JOB_WAITING,
+                        subject,
+                        name + " waits: " + job.note(),
+                        "remove the cause; the job then continues");
             }
         }
     }

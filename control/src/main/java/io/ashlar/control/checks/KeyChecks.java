@@ -1,14 +1,13 @@
 package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.crypt.KeyId;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /** Detects nodes that lack a cluster key, and counts what they cannot decrypt. */
 final class KeyChecks {
@@ -21,20 +20,20 @@ final class KeyChecks {
 
     private KeyChecks() {}
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
         ControlState state = survey.state();
         SortedMap<String, Users> users = usersByKey(state);
         survey.answers().values().stream()
                 .filter(answer -> !state.isWitness(new NodeId(answer.node())))
-                .forEach(answer -> checkNode(state, answer, users, raise));
+                .forEach(answer -> checkNode(state, answer, users, raised));
         long unencrypted =
                 state.hosts().values().stream().filter(host -> host.clear().isPresent()).count();
         if (unencrypted > 0) {
-            raise.accept(
-                    HealthCode.SECRETS_UNENCRYPTED.about(
-                            Subjects.CLUSTER,
-                            unencrypted + " hosts' secrets are unencrypted in the control state",
-                            "'ashlar key rotate' encrypts them"));
+            raised.add(
+                    HealthCode.SECRETS_UNENCRYPTED,
+                    Subjects.CLUSTER,
+                    unencrypted + " hosts' secrets are unencrypted in the control state",
+                    "'ashlar key rotate' encrypts them");
         }
     }
 
@@ -57,19 +56,19 @@ final class KeyChecks {
             ControlState state,
             Schemas.Local answer,
             SortedMap<String, Users> users,
-            Consumer<Condition> raise) {
+            Raised raised) {
         String subject = Subjects.node(answer.node());
         Schemas.NodeKeys keys = answer.keys();
         List<String> known = keys == null ? List.of() : keys.ids();
         users.forEach((key, count) -> {
             if (!known.contains(key)) {
-                raise.accept(
-                        HealthCode.KEY_MISSING.about(
-                                subject,
-                                ("node %s: cluster key %s is missing, so %s encrypted volumes are"
-                                                + " inaccessible there, and %s hosts cannot log in")
-                                        .formatted(answer.node(), key, count.volumes, count.hosts),
-                                "put it back into the key file"));
+                raised.add(
+                        HealthCode.KEY_MISSING,
+                        subject,
+                        ("node %s: cluster key %s is missing, so %s encrypted volumes are"
+                                        + " inaccessible there, and %s hosts cannot log in")
+                                .formatted(answer.node(), key, count.volumes, count.hosts),
+                        "put it back into the key file");
             }
         });
         SortedMap<String, KeyId> others = new TreeMap<>();
@@ -82,20 +81,20 @@ final class KeyChecks {
                 .ifPresent(secret -> others.put("single sign-on", secret.key()));
         others.forEach((what, key) -> {
             if (!known.contains(key.toString())) {
-                raise.accept(
-                        HealthCode.KEY_MISSING.about(
-                                subject,
-                                "node %s: cluster key %s is missing, so %s is inaccessible there"
-                                        .formatted(answer.node(), key, what),
-                                "put it back into the key file"));
+                raised.add(
+                        HealthCode.KEY_MISSING,
+                        subject,
+                        "node %s: cluster key %s is missing, so %s is inaccessible there"
+                                .formatted(answer.node(), key, what),
+                        "put it back into the key file");
             }
         });
         if (keys != null && keys.problem() != null) {
-            raise.accept(
-                    HealthCode.KEY_FILE_INVALID.about(
-                            subject,
-                            "node " + answer.node() + ": " + keys.problem(),
-                            "another node's key file can be copied in its place"));
+            raised.add(
+                    HealthCode.KEY_FILE_INVALID,
+                    subject,
+                    "node " + answer.node() + ": " + keys.problem(),
+                    "another node's key file can be copied in its place");
         }
     }
 }

@@ -2,7 +2,6 @@ package io.ashlar.control.checks;
 
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
-import io.ashlar.control.views.HealthRules;
 import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -12,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a failed device may be the only way back to, judged by the replicas and fragments that work.
+ * Finds data of which a failed device may hold the last copy, given the working replicas and
+ * fragments.
  */
 public final class LastCopies {
     private static final int GROUPS_NAMED = 5;
@@ -22,7 +22,7 @@ public final class LastCopies {
     /** Says what would be lost with the device, as the rest of a sentence about it. */
     public static Optional<String> on(ClusterSurvey survey, NodeId node, DeviceId device) {
         ControlState state = survey.state();
-        var rules = new HealthRules(state, survey.answers(), survey.heard());
+        var rules = survey.rules();
         List<String> groups =
                 state.placementGroups().values().stream()
                         .filter(group -> mayHold(group, node, device))

@@ -1,7 +1,7 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.NodeId;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.control.views.HealthRules;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
@@ -11,7 +11,6 @@ import io.ashlar.metadata.state.Topology;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /** Whether two servers or two sites still survive the loss of either (docs/layouts.md). */
 final class LayoutChecks {
@@ -20,22 +19,22 @@ final class LayoutChecks {
 
     private LayoutChecks() {}
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
         if (!survey.isInTouch()) {
             return;
         }
         ControlState state = survey.state();
-        HealthRules health = new HealthRules(state, survey.answers(), survey.heard());
+        HealthRules health = survey.rules();
         for (Pool pool : state.pools().values()) {
-            checkReplicas(state, pool, health, raise);
-            checkLayout(state, pool, raise);
+            checkReplicas(state, pool, health, raised);
+            checkLayout(state, pool, raised);
         }
-        checkVoters(survey, raise);
+        checkVoters(survey, raised);
     }
 
     /** Below the pool's minimum, a group is reported as unavailable instead. */
     private static void checkReplicas(
-            ControlState state, Pool pool, HealthRules health, Consumer<Condition> raise) {
+            ControlState state, Pool pool, HealthRules health, Raised raised) {
         int alone = 0;
         SortedMap<String, Integer> inOneSite = new TreeMap<>();
         for (PgConfig group : state.groupsOf(pool.id())) {
@@ -48,24 +47,24 @@ final class LayoutChecks {
         }
         String groups = "pool %s: %s of %s placement groups have ";
         if (alone > 0) {
-            raise.accept(
-                    HealthCode.LAST_REPLICA.about(
-                            Subjects.pool(pool.name()),
-                            groups.formatted(pool.name(), alone, pool.pgCount())
-                                    + "only one replica in sync",
-                            CATCH_UP));
+            raised.add(
+                    HealthCode.LAST_REPLICA,
+                    Subjects.pool(pool.name()),
+                    groups.formatted(pool.name(), alone, pool.pgCount())
+                            + "only one replica in sync",
+                    CATCH_UP);
         }
         inOneSite.forEach((site, count) ->
-                raise.accept(
-                        HealthCode.SITE_REDUNDANCY_LOST.about(
-                                Subjects.pool(pool.name()),
-                                groups.formatted(pool.name(), count, pool.pgCount())
-                                        + "replicas in sync only in site "
-                                        + site,
-                                CATCH_UP)));
+                raised.add(
+                        HealthCode.SITE_REDUNDANCY_LOST,
+                        Subjects.pool(pool.name()),
+                        groups.formatted(pool.name(), count, pool.pgCount())
+                                + "replicas in sync only in site "
+                                + site,
+                        CATCH_UP));
     }
 
-    private static void checkLayout(ControlState state, Pool pool, Consumer<Condition> raise) {
+    private static void checkLayout(ControlState state, Pool pool, Raised raised) {
         String problem = LayoutRules.problem(state, pool);
         List<String> sites = Topology.defaultSites(state);
         if (problem == null
@@ -82,16 +81,14 @@ final class LayoutChecks {
                             .formatted(pool.name());
         }
         if (problem != null) {
-            int semicolon = problem.lastIndexOf("; ");
-            raise.accept(
-                    HealthCode.LAYOUT_UNSAFE.about(
-                            Subjects.pool(pool.name()),
-                            "pool " + pool.name() + " " + problem.substring(0, semicolon),
-                            problem.substring(semicolon + 2)));
+            raised.add(
+                    HealthCode.LAYOUT_UNSAFE,
+                    Subjects.pool(pool.name()),
+                    "pool " + pool.name() + " " + problem);
         }
     }
 
-    private static void checkVoters(ClusterSurvey survey, Consumer<Condition> raise) {
+    private static void checkVoters(ClusterSurvey survey, Raised raised) {
         ControlState state = survey.state();
         for (String site : Topology.spannedSites(state)) {
             long there =
@@ -99,12 +96,12 @@ final class LayoutChecks {
                             .filter(voter -> state.siteOf(voter).equals(site))
                             .count();
             if (there > 0 && 2 * there >= survey.voters().size()) {
-                raise.accept(
-                        HealthCode.LAYOUT_UNSAFE.about(
-                                Subjects.CLUSTER,
-                                "site %s has %s of %s voters, so there is no majority without it"
-                                        .formatted(site, there, survey.voters().size()),
-                                "keep a witness and servers of both sites up and active; the votes then move by themselves"));
+                raised.add(
+                        HealthCode.LAYOUT_UNSAFE,
+                        Subjects.CLUSTER,
+                        "site %s has %s of %s voters, so there is no majority without it"
+                                .formatted(site, there, survey.voters().size()),
+                        "keep a witness and servers of both sites up and active; the votes then move by themselves");
             }
         }
     }

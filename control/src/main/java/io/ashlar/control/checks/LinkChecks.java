@@ -3,27 +3,27 @@ package io.ashlar.control.checks;
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.NodeId;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Links.Link;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** The network between nodes. */
 final class LinkChecks {
     private LinkChecks() {}
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
         for (Link link : survey.lostLinks()) {
             boolean isBothWays = survey.lostLinks().contains(new Link(link.to(), link.from()));
             if ((!isBothWays || link.from().compareTo(link.to()) < 0)
                     && !isReportedByReceiver(survey, link)) {
-                raise.accept(lost(survey, link, isBothWays));
+                raised.add(lost(survey, link, isBothWays));
             }
         }
         for (Schemas.Node node : survey.nodes()) {
             if (node.links() != null) {
-                node.links().forEach(link -> checkTransport(node.id(), link, raise));
+                node.links().forEach(link -> checkTransport(node.id(), link, raised));
             }
         }
     }
@@ -58,15 +58,14 @@ final class LinkChecks {
                                 links.yields(link.from()) ? from : to));
     }
 
-    private static void checkTransport(int from, Schemas.DataLink link, Consumer<Condition> raise) {
+    private static void checkTransport(int from, Schemas.DataLink link, Raised raised) {
         if (link.reason() != null) {
-            raise.accept(
-                    HealthCode.UCX_FALLBACK.about(
-                            subject(from, link.to()),
-                            "node %s sends to node %s by TCP instead of UCX (%s)"
-                                    .formatted(from, link.to(), link.reason()),
-                            "check 'transport' in the configuration of both, and their RDMA"
-                                    + " devices"));
+            raised.add(
+                    HealthCode.UCX_FALLBACK,
+                    subject(from, link.to()),
+                    "node %s sends to node %s by TCP instead of UCX (%s)"
+                            .formatted(from, link.to(), link.reason()),
+                    "check 'transport' in the configuration of both, and their RDMA" + " devices");
         }
     }
 

@@ -1,6 +1,6 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.Schemas.Condition;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.backups.BackupRun;
@@ -10,14 +10,16 @@ import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.function.Consumer;
 
-/** Announces what is about to weaken or end locks. */
+/** Reports pending changes that would weaken or end locks. */
 final class LockChecks {
     private static final Set<String> UNMUTABLE =
             Set.of(HealthCode.CHANGE_DELAYED.name(), HealthCode.LOCK_RELEASE_REQUESTED.name());
 
-    /** They say that no new snapshots or backups are made, while the locks of the old ones end. */
+    /**
+     * These report that no new snapshots or backups are made while the locks of the old ones
+     * expire.
+     */
     private static final Set<String> UNMUTABLE_UNDER_LOCK =
             Set.of(
                     HealthCode.SCHEDULE_LATE.name(),
@@ -35,64 +37,65 @@ final class LockChecks {
                         && UNMUTABLE_UNDER_LOCK.contains(code));
     }
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
         LockBook book = survey.state().locks();
         for (LockBook.PendingChange change : book.pending()) {
-            raise.accept(
-                    HealthCode.CHANGE_DELAYED.about(
-                            "change/" + change.id(),
-                            change.description() + " takes effect at " + change.due().date(),
-                            "if nobody intended it, revoke the token that 'ashlar audit' names, and run 'ashlar lock cancel "
-                                    + change.id()
-                                    + "'"));
+            raised.add(
+                    HealthCode.CHANGE_DELAYED,
+                    "change/" + change.id(),
+                    change.description() + " takes effect at " + change.due().date(),
+                    "if nobody intended it, revoke the token that 'ashlar audit' names, and run 'ashlar lock cancel "
+                            + change.id()
+                            + "'");
         }
         for (LockBook.ReleaseVote vote : book.votes()) {
-            raise.accept(
-                    HealthCode.LOCK_RELEASE_REQUESTED.about(
-                            Subjects.node(vote.node().value()),
-                            "root on node " + vote.node().value() + " has asked to end locks early",
-                            "if nobody intended it, that server is compromised: disconnect it"));
+            raised.add(
+                    HealthCode.LOCK_RELEASE_REQUESTED,
+                    Subjects.node(vote.node().value()),
+                    "root on node " + vote.node().value() + " has asked to end locks early",
+                    "if nobody intended it, that server is compromised: disconnect it");
         }
         survey.state()
                 .backups()
                 .repositories()
                 .values()
-                .forEach(repository -> checkObjectLocks(survey, repository, raise));
+                .forEach(repository -> checkObjectLocks(survey, repository, raised));
         survey.state()
                 .backups()
                 .policies()
                 .values()
-                .forEach(policy -> checkExtraBackups(survey, policy, raise));
+                .forEach(policy -> checkExtraBackups(survey, policy, raised));
     }
 
-    /** A backup now and then is normal, so they must take most places of the latest ones. */
+    /**
+     * Occasional extra backups are normal, so they are reported only if they make up most of the
+     * latest ones.
+     */
     private static void checkExtraBackups(
-            ClusterSurvey survey, BackupPolicy policy, Consumer<Condition> raise) {
+            ClusterSurvey survey, BackupPolicy policy, Raised raised) {
         long delaySeconds = survey.state().locks().settings().delaySeconds();
         SortedSet<Long> extra =
                 policy.status().ledger().extraWithin(delaySeconds, survey.nowMillis());
         int keep = policy.settings().keep().last();
         if (2 * extra.size() > keep
                 && policy.status().last().map(BackupRun::number).orElse(0L) > keep) {
-            raise.accept(
-                    HealthCode.VOLUME_BACKUP_DISPLACED.about(
-                            "policy/" + policy.name(),
-                            "backup policy %s keeps the last %s backups, and has made %s extra ones since %s"
-                                    .formatted(
-                                            policy.name(),
-                                            keep,
-                                            extra.size(),
-                                            Instant.ofEpochSecond(extra.first() / 1000)),
-                            "if nobody intended them, revoke the token that 'ashlar audit' names; 'ashlar backup policy set %s --keep-last %s' keeps the older backups"
-                                    .formatted(
-                                            policy.name(),
-                                            Math.max(keep, extra.size()) + extra.size())));
+            raised.add(
+                    HealthCode.VOLUME_BACKUP_DISPLACED,
+                    "policy/" + policy.name(),
+                    "backup policy %s keeps the last %s backups, and has made %s extra ones since %s"
+                            .formatted(
+                                    policy.name(),
+                                    keep,
+                                    extra.size(),
+                                    Instant.ofEpochSecond(extra.first() / 1000)),
+                    "if nobody intended them, revoke the token that 'ashlar audit' names; 'ashlar backup policy set %s --keep-last %s' keeps the older backups"
+                            .formatted(policy.name(), Math.max(keep, extra.size()) + extra.size()));
         }
     }
 
     /** Only a backup extends them. */
     private static void checkObjectLocks(
-            ClusterSurvey survey, BackupRepository repository, Consumer<Condition> raise) {
+            ClusterSurvey survey, BackupRepository repository, Raised raised) {
         long lockMillis = repository.options().objectLockSeconds() * 1000;
         OptionalLong newest =
                 survey.state().backups().policies().values().stream()
@@ -103,13 +106,13 @@ final class LockChecks {
         if (lockMillis > 0
                 && newest.isPresent()
                 && survey.nowMillis() - newest.getAsLong() > lockMillis) {
-            raise.accept(
-                    HealthCode.BACKUP_LOCKS_EXPIRED.about(
-                            "repository/" + repository.name(),
-                            "the newest backup in repository "
-                                    + repository.name()
-                                    + " is older than its object locks last",
-                            "back up more often, or give the repository a longer --object-lock"));
+            raised.add(
+                    HealthCode.BACKUP_LOCKS_EXPIRED,
+                    "repository/" + repository.name(),
+                    "the newest backup in repository "
+                            + repository.name()
+                            + " is older than its object locks last",
+                    "back up more often, or give the repository a longer --object-lock");
         }
     }
 }

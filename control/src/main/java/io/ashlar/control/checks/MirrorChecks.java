@@ -1,42 +1,41 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.Schemas.Condition;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.mirrors.Mirror;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Checks mirrors. */
 public final class MirrorChecks {
     private MirrorChecks() {}
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
         for (Mirror mirror : survey.state().mirrors().all().values()) {
             String subject = "mirror/" + mirror.name();
             String start = "mirror " + mirror.name();
             if (mirror.problems().isSplit()) {
-                raise.accept(
-                        HealthCode.MIRROR_SPLIT_BRAIN.about(
-                                subject,
-                                start + " has diverged from peer " + mirror.peer(),
-                                "run 'ashlar mirror resync' on the cluster whose data is to be replaced; it is kept as snapshots"));
+                raised.add(
+                        HealthCode.MIRROR_SPLIT_BRAIN,
+                        subject,
+                        start + " has diverged from peer " + mirror.peer(),
+                        "run 'ashlar mirror resync' on the cluster whose data is to be replaced; it is kept as snapshots");
             }
             if (!mirror.mismatch().isEmpty()) {
-                raise.accept(
-                        HealthCode.MIRROR_MISMATCH.about(
-                                subject, start + ": " + mirror.mismatch(), mismatchRemedy(mirror)));
+                raised.add(
+                        HealthCode.MIRROR_MISMATCH,
+                        subject,
+                        start + ": " + mirror.mismatch(),
+                        mismatchRemedy(mirror));
             }
             error(mirror)
                     .ifPresent(error ->
-                            raise.accept(
-                                    BackupChecks.about(
-                                            HealthCode.MIRROR_FAILED,
-                                            subject,
-                                            start + ": " + error)));
+                            raised.add(HealthCode.MIRROR_FAILED, subject, start + ": " + error));
             if (mirror.settings().isPaused()) {
-                raise.accept(
-                        HealthCode.MIRROR_LAGGING.about(
-                                subject, start + " is paused", "run 'ashlar mirror resume'"));
+                raised.add(
+                        HealthCode.MIRROR_LAGGING,
+                        subject,
+                        start + " is paused",
+                        "run 'ashlar mirror resume'");
             } else if (isLagging(mirror, survey.nowMillis())) {
                 String point =
                         mirror.recoveryPoint()
@@ -44,13 +43,13 @@ public final class MirrorChecks {
                                         "its recovery point is "
                                                 + Instant.ofEpochSecond(each.millis() / 1000))
                                 .orElse("it has no recovery point yet");
-                raise.accept(
-                        HealthCode.MIRROR_LAGGING.about(
-                                subject,
-                                start + " misses its RPO: " + point,
-                                "check the link and the clocks, or raise its rate limit or its RPO"));
+                raised.add(
+                        HealthCode.MIRROR_LAGGING,
+                        subject,
+                        start + " misses its RPO: " + point,
+                        "check the link and the clocks, or raise its rate limit or its RPO");
             }
-            MirrorGaps.of(survey.state(), mirror).forEach(raise);
+            MirrorGaps.of(survey.state(), mirror).forEach(raised::add);
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What a mirror that works does not protect, and what its failover has left unprotected. */
+/** Finds data that a working mirror does not protect, or that a failover has left unprotected. */
 public final class MirrorGaps {
     private static final int NAMED_MAX = 3;
 
@@ -45,7 +45,7 @@ public final class MirrorGaps {
         return gaps.found;
     }
 
-    /** What the peer cannot see for itself; may be empty. */
+    /** The warnings that the peer cannot derive from its own state; may be empty. */
     public static String forPeer(ControlState state, Mirror mirror) {
         var gaps = new MirrorGaps(state, mirror);
         List<String> texts = new ArrayList<>();
@@ -61,7 +61,7 @@ public final class MirrorGaps {
         return String.join("; ", texts);
     }
 
-    /** By this cluster's names, those on the peer that differ. */
+    /** Maps this cluster's volume names to the peer's, where they differ. */
     public static SortedMap<String, String> namesOnPeer(ControlState state, Mirror mirror) {
         SortedMap<String, String> names = new TreeMap<>();
         mirror.extras()
@@ -117,10 +117,7 @@ public final class MirrorGaps {
     private void checkSnapshotsAndPeer() {
         if (!observed.snapshotError().isEmpty()) {
             found.add(
-                    BackupChecks.about(
-                            HealthCode.MIRROR_INCOMPLETE,
-                            subject,
-                            start + observed.snapshotError()));
+                    HealthCode.MIRROR_INCOMPLETE.about(subject, start + observed.snapshotError()));
         } else if (!observed.peerWarning().isEmpty()) {
             found.add(
                     HealthCode.MIRROR_INCOMPLETE.about(

@@ -1,14 +1,13 @@
 package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.NodeId;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ControllerRanges;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /** Checks each node's reachability, stalls, drain progress and clock. */
 final class NodeChecks {
@@ -16,68 +15,67 @@ final class NodeChecks {
 
     private NodeChecks() {}
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
         for (Schemas.Node node : survey.nodes()) {
-            checkLiveness(survey, node, raise);
-            checkNvme(survey.state(), node, raise);
+            checkLiveness(survey, node, raised);
+            checkNvme(survey.state(), node, raised);
             if (node.obstacle() != null) {
-                raise.accept(
-                        HealthCode.DRAIN_BLOCKED.about(
-                                Subjects.node(node.id()),
-                                "the drain of node " + node.id() + " cannot finish",
-                                node.obstacle()));
+                raised.add(
+                        HealthCode.DRAIN_BLOCKED,
+                        Subjects.node(node.id()),
+                        "the drain of node " + node.id() + " cannot finish",
+                        node.obstacle());
             }
         }
-        checkClocks(survey, raise);
-        checkJoins(survey, raise);
+        checkClocks(survey, raised);
+        checkJoins(survey, raised);
     }
 
     /** Finds nodes that hold the cluster's credentials without having registered. */
-    private static void checkJoins(ClusterSurvey survey, Consumer<Condition> raise) {
+    private static void checkJoins(ClusterSurvey survey, Raised raised) {
         for (NodeId node : survey.state().access().nodeKeys().keySet()) {
             if (!survey.state().nodes().containsKey(node)) {
-                raise.accept(
-                        HealthCode.NODE_NOT_STARTED.about(
-                                Subjects.node(node.value()),
-                                "node %s has joined, but has never started".formatted(node.value()),
-                                "start it, or revoke its key with 'ashlar node remove %s'; 'ashlar audit' shows who let it join"
-                                        .formatted(node.value())));
+                raised.add(
+                        HealthCode.NODE_NOT_STARTED,
+                        Subjects.node(node.value()),
+                        "node %s has joined, but has never started".formatted(node.value()),
+                        "start it, or revoke its key with 'ashlar node remove %s'; 'ashlar audit' shows who let it join"
+                                .formatted(node.value()));
             }
         }
     }
 
-    private static void checkLiveness(
-            ClusterSurvey survey, Schemas.Node node, Consumer<Condition> raise) {
+    private static void checkLiveness(ClusterSurvey survey, Schemas.Node node, Raised raised) {
         String subject = Subjects.node(node.id());
         String name = "node " + node.id();
         Schemas.Local answer = survey.answers().get(new NodeId(node.id()));
         if (answer != null && answer.stalled() != null) {
-            raise.accept(
-                    HealthCode.NODE_STALLED.about(
-                            subject,
-                            "%s is stalled (%s) and gives up its roles"
-                                    .formatted(name, String.join(", ", answer.stalled())),
-                            (answer.inTouch() ? "" : checkRaftPort(node) + ", or ")
-                                    + "restart it if this lasts; its log has a thread dump"));
+            raised.add(
+                    HealthCode.NODE_STALLED,
+                    subject,
+                    "%s is stalled (%s) and gives up its roles"
+                            .formatted(name, String.join(", ", answer.stalled())),
+                    (answer.inTouch() ? "" : checkRaftPort(node) + ", or ")
+                            + "restart it if this lasts; its log has a thread dump");
         } else if (!node.up() && survey.heard().contains(new NodeId(node.id()))) {
-            raise.accept(
-                    HealthCode.NODE_DOWN.about(
-                            subject,
-                            "%s answers heartbeats, but its API does not answer at %s"
-                                    .formatted(name, node.addresses().api()),
-                            "check the firewall, and whether clients use up its API connections"));
+            raised.add(
+                    HealthCode.NODE_DOWN,
+                    subject,
+                    "%s answers heartbeats, but its API does not answer at %s"
+                            .formatted(name, node.addresses().api()),
+                    "check the firewall, and whether clients use up its API connections");
         } else if (!node.up()) {
-            raise.accept(
-                    HealthCode.NODE_DOWN.about(
-                            subject,
-                            name + " does not answer at " + node.addresses().api(),
-                            "start it; if it is gone for good, see 'ashlar node remove --help'"));
+            raised.add(
+                    HealthCode.NODE_DOWN,
+                    subject,
+                    name + " does not answer at " + node.addresses().api(),
+                    "start it; if it is gone for good, see 'ashlar node remove --help'");
         } else if (!node.inTouch() && survey.isInTouch()) {
-            raise.accept(
-                    HealthCode.NODE_OUT_OF_TOUCH.about(
-                            subject,
-                            name + " answers, but does not follow the control plane",
-                            checkRaftPort(node)));
+            raised.add(
+                    HealthCode.NODE_OUT_OF_TOUCH,
+                    subject,
+                    name + " answers, but does not follow the control plane",
+                    checkRaftPort(node));
         }
     }
 
@@ -85,17 +83,16 @@ final class NodeChecks {
         return "check that the other nodes reach " + node.addresses().raft();
     }
 
-    private static void checkNvme(
-            ControlState state, Schemas.Node node, Consumer<Condition> raise) {
+    private static void checkNvme(ControlState state, Schemas.Node node, Raised raised) {
         if (node.addresses().nvme() != null
                 && ControllerRanges.of(state, new NodeId(node.id())).isEmpty()
                 && ControllerRanges.free(state).isEmpty()) {
-            raise.accept(
-                    HealthCode.NVME_IDS_EXHAUSTED.about(
-                            Subjects.node(node.id()),
-                            "node %s has no NVMe controller ids: at most %s nodes serve NVMe"
-                                    .formatted(node.id(), ControllerRanges.COUNT),
-                            "remove 'nvme' from its configuration, or remove another node"));
+            raised.add(
+                    HealthCode.NVME_IDS_EXHAUSTED,
+                    Subjects.node(node.id()),
+                    "node %s has no NVMe controller ids: at most %s nodes serve NVMe"
+                            .formatted(node.id(), ControllerRanges.COUNT),
+                    "remove 'nvme' from its configuration, or remove another node");
         }
     }
 
@@ -103,7 +100,7 @@ final class NodeChecks {
      * Compares each clock with the median, so that a wrong local clock does not implicate the
      * others.
      */
-    private static void checkClocks(ClusterSurvey survey, Consumer<Condition> raise) {
+    private static void checkClocks(ClusterSurvey survey, Raised raised) {
         SortedMap<NodeId, Long> offsets = new TreeMap<>();
         survey.answers()
                 .forEach((node, answer) -> {
@@ -117,15 +114,15 @@ final class NodeChecks {
         offsets.forEach((node, offset) -> {
             long skew = offset - sorted.get(sorted.size() / 2);
             if (Math.abs(skew) > SKEW_MILLIS_MAX) {
-                raise.accept(
-                        HealthCode.CLOCK_SKEW.about(
-                                Subjects.node(node.value()),
-                                "the clock of node %s is %s s %s the others"
-                                        .formatted(
-                                                node.value(),
-                                                Math.abs(skew) / 1000,
-                                                skew > 0 ? "ahead of" : "behind"),
-                                "synchronize it with NTP"));
+                raised.add(
+                        HealthCode.CLOCK_SKEW,
+                        Subjects.node(node.value()),
+                        "the clock of node %s is %s s %s the others"
+                                .formatted(
+                                        node.value(),
+                                        Math.abs(skew) / 1000,
+                                        skew > 0 ? "ahead of" : "behind"),
+                        "synchronize it with NTP");
             }
         });
     }

@@ -1,13 +1,12 @@
 package io.ashlar.control.checks;
 
-import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.VolumeId;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.locks.rules.LockingSchedules;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import java.util.function.Consumer;
 
 /** Checks snapshot limits, and schedules that are late or skip volumes. */
 final class SnapshotChecks {
@@ -17,34 +16,34 @@ final class SnapshotChecks {
 
     private SnapshotChecks() {}
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
-        checkLimits(survey.state(), raise);
+    static void run(ClusterSurvey survey, Raised raised) {
+        checkLimits(survey.state(), raised);
         for (SnapshotSchedule schedule : survey.state().schedules().values()) {
-            checkImports(survey.state(), schedule, raise);
+            checkImports(survey.state(), schedule, raised);
             long firstMissed = schedule.due(schedule.doneMillis()) + schedule.everySeconds() * 1000;
             if (survey.nowMillis() - firstMissed > LATE_MILLIS) {
-                raise.accept(
-                        HealthCode.SCHEDULE_LATE.about(
-                                "schedule/" + schedule.name(),
-                                "snapshots " + schedule.snapshotName(firstMissed) + " are late",
-                                "resolve the other conditions; if there are none, the Raft"
-                                        + " leader's log says why"));
+                raised.add(
+                        HealthCode.SCHEDULE_LATE,
+                        "schedule/" + schedule.name(),
+                        "snapshots " + schedule.snapshotName(firstMissed) + " are late",
+                        "resolve the other conditions; if there are none, the Raft"
+                                + " leader's log says why");
             }
         }
     }
 
-    private static void checkLimits(ControlState state, Consumer<Condition> raise) {
+    private static void checkLimits(ControlState state, Raised raised) {
         int all = 0;
         for (VolumeRecord volume : state.volumes().values()) {
             int count = volume.layers().snapshots().size();
             all += count;
             if (LockingSchedules.isFull(state, volume) && !volume.isTrashed()) {
-                raise.accept(
-                        HealthCode.SNAPSHOT_LIMIT.about(
-                                Subjects.volume(volume.name()),
-                                "volume %s has %s snapshots, which is the limit"
-                                        .formatted(volume.name(), count),
-                                DELETE_SOME));
+                raised.add(
+                        HealthCode.SNAPSHOT_LIMIT,
+                        Subjects.volume(volume.name()),
+                        "volume %s has %s snapshots, which is the limit"
+                                .formatted(volume.name(), count),
+                        DELETE_SOME);
             }
         }
         // A schedule takes all of its snapshots or none.
@@ -53,17 +52,16 @@ final class SnapshotChecks {
                         .mapToInt(schedule -> schedule.volumes().size())
                         .reduce(1, Math::max);
         if (all + needed > Limits.SNAPSHOTS_MAX) {
-            raise.accept(
-                    HealthCode.SNAPSHOT_LIMIT.about(
-                            Subjects.CLUSTER,
-                            "the cluster has %s snapshots, and the limit is %s"
-                                    .formatted(all, Limits.SNAPSHOTS_MAX),
-                            DELETE_SOME));
+            raised.add(
+                    HealthCode.SNAPSHOT_LIMIT,
+                    Subjects.CLUSTER,
+                    "the cluster has %s snapshots, and the limit is %s"
+                            .formatted(all, Limits.SNAPSHOTS_MAX),
+                    DELETE_SOME);
         }
     }
 
-    private static void checkImports(
-            ControlState state, SnapshotSchedule schedule, Consumer<Condition> raise) {
+    private static void checkImports(ControlState state, SnapshotSchedule schedule, Raised raised) {
         String newest = schedule.snapshotName(schedule.doneMillis());
         for (VolumeId id : schedule.volumes()) {
             VolumeRecord volume = state.volumes().get(id);
@@ -72,15 +70,15 @@ final class SnapshotChecks {
                     && state.isIncomplete(id)
                     && !state.mirrors().isStandby(id)
                     && volume.layers().snapshotNamed(newest).isEmpty()) {
-                raise.accept(
-                        HealthCode.SCHEDULE_SKIPS_VOLUME.about(
-                                Subjects.volume(volume.name()),
-                                "schedule %s skips volume %s, which is being imported"
-                                        .formatted(schedule.name(), volume.name()),
-                                state.backups().bases().containsKey(id)
-                                        ? "wait for its job"
-                                        : "finish the import with 'ashlar volume import --resume', or cancel"
-                                                + " it with --cancel"));
+                raised.add(
+                        HealthCode.SCHEDULE_SKIPS_VOLUME,
+                        Subjects.volume(volume.name()),
+                        "schedule %s skips volume %s, which is being imported"
+                                .formatted(schedule.name(), volume.name()),
+                        state.backups().bases().containsKey(id)
+                                ? "wait for its job"
+                                : "finish the import with 'ashlar volume import --resume', or cancel"
+                                        + " it with --cancel");
             }
         }
     }

@@ -1,14 +1,13 @@
 package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas;
-import io.ashlar.api.Schemas.Condition;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.cluster.ScrubMark;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Devices, and what scrubs have found on them. */
 final class StorageChecks {
@@ -21,72 +20,69 @@ final class StorageChecks {
 
     private StorageChecks() {}
 
-    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+    static void run(ClusterSurvey survey, Raised raised) {
 
         for (Schemas.Local answer : survey.answers().values()) {
-            answer.devices().forEach(device -> checkDevice(survey, answer.node(), device, raise));
-            checkIndexDisks(answer, raise);
-            DiskChecks.check(answer.node(), answer.devices(), answer.wallMillis(), raise);
+            answer.devices().forEach(device -> checkDevice(survey, answer.node(), device, raised));
+            checkIndexDisks(answer, raised);
+            DiskChecks.check(answer.node(), answer.devices(), answer.wallMillis(), raised);
             Schemas.NodeScrub scrub = answer.scrub();
             if (scrub != null) {
 
-                checkConsistency(answer.node(), scrub, raise);
+                checkConsistency(answer.node(), scrub, raised);
             }
         }
-        checkScrubs(survey, raise);
+        checkScrubs(survey, raised);
     }
 
-    private static void checkScrubs(ClusterSurvey survey, Consumer<Condition> raise) {
+    private static void checkScrubs(ClusterSurvey survey, Raised raised) {
         long overdue =
                 survey.state().jobs().scrubs().values().stream()
                         .filter(mark -> mark.isOverdue(survey.nowMillis()))
                         .count();
         if (overdue > 0) {
-            raise.accept(
-                    HealthCode.SCRUB_OVERDUE.about(
-                            "cluster",
-                            "%s placement groups have had no deep scrub for over %s days"
-                                    .formatted(overdue, ScrubMark.OVERDUE.toDays()),
-                            "see why passes end early with 'ashlar scrub status', or run 'ashlar scrub start --deep'"));
+            raised.add(
+                    HealthCode.SCRUB_OVERDUE,
+                    "cluster",
+                    "%s placement groups have had no deep scrub for over %s days"
+                            .formatted(overdue, ScrubMark.OVERDUE.toDays()),
+                    "see why passes end early with 'ashlar scrub status', or run 'ashlar scrub start --deep'");
         }
     }
 
     private static void checkDevice(
-            ClusterSurvey survey, int node, Schemas.Device device, Consumer<Condition> raise) {
+            ClusterSurvey survey, int node, Schemas.Device device, Raised raised) {
         String subject = "device/" + device.id();
         String name = "node " + node + ": device " + device.id();
         if (device.failure() != null) {
-            raise.accept(
-                    HealthCode.DEVICE_FAILED.about(
-                            subject,
-                            name
-                                    + " has failed ("
-                                    + device.failure()
-                                    + ")"
-                                    + DiskChecks.location(device),
-                            remedyOfFailure(survey, node, device)));
+            raised.add(
+                    HealthCode.DEVICE_FAILED,
+                    subject,
+                    name + " has failed (" + device.failure() + ")" + DiskChecks.location(device),
+                    remedyOfFailure(survey, node, device));
         } else if (Boolean.TRUE.equals(device.indexFull())) {
-            raise.accept(
-                    HealthCode.DEVICE_FULL.about(
-                            subject,
-                            "%s refuses writes, since the disk of its index, %s, is full"
-                                    .formatted(name, indexDisk(device)),
-                            FREE_INDEX_SPACE));
+            raised.add(
+                    HealthCode.DEVICE_FULL,
+                    subject,
+                    "%s refuses writes, since the disk of its index, %s, is full"
+                            .formatted(name, indexDisk(device)),
+                    FREE_INDEX_SPACE);
         } else if (Boolean.FALSE.equals(device.writable())) {
-            raise.accept(
-                    HealthCode.DEVICE_FULL.about(
-                            subject, name + " is full, and writes are refused", FREE_SPACE));
+            raised.add(
+                    HealthCode.DEVICE_FULL,
+                    subject,
+                    name + " is full, and writes are refused",
+                    FREE_SPACE);
         } else if (Boolean.TRUE.equals(device.nearlyFull())) {
-            raise.accept(
-                    HealthCode.DEVICE_NEARLY_FULL.about(
-                            subject, name + " is nearly full", FREE_SPACE));
+            raised.add(
+                    HealthCode.DEVICE_NEARLY_FULL, subject, name + " is nearly full", FREE_SPACE);
         }
         if (Boolean.TRUE.equals(device.writable()) && Boolean.FALSE.equals(device.hasHeadroom())) {
-            raise.accept(
-                    HealthCode.BACKGROUND_WRITES_STOPPED.about(
-                            subject,
-                            name + " keeps its remaining space for hosts' writes",
-                            FREE_SPACE));
+            raised.add(
+                    HealthCode.BACKGROUND_WRITES_STOPPED,
+                    subject,
+                    name + " keeps its remaining space for hosts' writes",
+                    FREE_SPACE);
         }
     }
 
@@ -104,7 +100,7 @@ final class StorageChecks {
                         .formatted(replace, node, indexDisk(device));
     }
 
-    private static void checkIndexDisks(Schemas.Local answer, Consumer<Condition> raise) {
+    private static void checkIndexDisks(Schemas.Local answer, Raised raised) {
         List<String> disks =
                 answer.devices().stream()
                         .filter(device -> Boolean.TRUE.equals(device.indexNearlyFull()))
@@ -112,12 +108,12 @@ final class StorageChecks {
                         .distinct()
                         .toList();
         if (!disks.isEmpty()) {
-            raise.accept(
-                    HealthCode.INDEX_DISK_NEARLY_FULL.about(
-                            Subjects.node(answer.node()),
-                            "node %s: the disk of the indexes in %s is nearly full"
-                                    .formatted(answer.node(), String.join(" and ", disks)),
-                            FREE_INDEX_SPACE));
+            raised.add(
+                    HealthCode.INDEX_DISK_NEARLY_FULL,
+                    Subjects.node(answer.node()),
+                    "node %s: the disk of the indexes in %s is nearly full"
+                            .formatted(answer.node(), String.join(" and ", disks)),
+                    FREE_INDEX_SPACE);
         }
     }
 
@@ -126,16 +122,15 @@ final class StorageChecks {
         return String.valueOf(Path.of(String.valueOf(device.indexDirectory())).getParent());
     }
 
-    private static void checkConsistency(
-            int node, Schemas.NodeScrub scrub, Consumer<Condition> raise) {
+    private static void checkConsistency(int node, Schemas.NodeScrub scrub, Raised raised) {
         if (scrub.inconsistent() > 0) {
-            raise.accept(
-                    HealthCode.REPLICAS_INCONSISTENT.about(
-                            Subjects.node(node),
-                            "node %s: %s blocks had intact replicas that differed"
-                                    .formatted(node, scrub.inconsistent()),
-                            "save the logs with 'ashlar support-bundle', replace the disk that"
-                                    + " differed, and restart this node to clear the count"));
+            raised.add(
+                    HealthCode.REPLICAS_INCONSISTENT,
+                    Subjects.node(node),
+                    "node %s: %s blocks had intact replicas that differed"
+                            .formatted(node, scrub.inconsistent()),
+                    "save the logs with 'ashlar support-bundle', replace the disk that"
+                            + " differed, and restart this node to clear the count");
         }
     }
 }

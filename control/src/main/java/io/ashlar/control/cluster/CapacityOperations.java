@@ -4,42 +4,33 @@ import io.ashlar.api.Schemas;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.Scheduler;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Growth;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalDevices;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Peers;
+import io.ashlar.control.core.Waits;
 import io.ashlar.control.views.CodingViews;
 import io.ashlar.control.views.LayoutViews;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Capacity requests. Each node reports its own devices; the node that serves the request sums them.
  */
-public final class CapacityOperations {
+public record CapacityOperations(
+        ControlAccess control, NodeId self, LocalDevices localDevices, Peers peers) {
     /** Below the timeout of peer requests; a slower device is left out of the estimate. */
     private static final int DEVICE_MILLIS_MAX = 500;
-
-    private final ControlAccess control;
-    private final LocalNode local;
-    private final Peers peers;
-
-    public CapacityOperations(ControlAccess control, LocalNode local, Peers peers) {
-        this.control = control;
-        this.local = local;
-        this.peers = peers;
-    }
 
     public Schemas.LocalCapacity local() {
         long capacity = 0;
@@ -47,11 +38,11 @@ public final class CapacityOperations {
         long available = 0;
         SortedMap<Integer, Long> blocks = new TreeMap<>();
         List<ChunkDevice> devices =
-                local.devices().stream()
+                localDevices.all().stream()
                         .flatMap(d -> d.device().stream())
                         .filter(d -> d.failure().isEmpty())
                         .toList();
-        NodeRecord node = control.newest().nodes().get(local.self().node());
+        NodeRecord node = control.newest().nodes().get(self);
         SortedMap<String, Long> availableByDevice = new TreeMap<>();
         List<Schemas.ClassCapacity> classes = new ArrayList<>();
         for (ChunkDevice device : devices) {
@@ -69,9 +60,9 @@ public final class CapacityOperations {
             availableByDevice.put(device.id().toString(), space.availableBytes());
             blocks(device).forEach((pool, count) -> blocks.merge(pool, count, Long::sum));
         }
-        Growth growth = local.growth();
+        Growth growth = localDevices.growth();
         return new Schemas.LocalCapacity(
-                local.self().node().value(),
+                self.value(),
                 capacity,
                 used,
                 available,
@@ -80,23 +71,15 @@ public final class CapacityOperations {
                 growth.samples(),
                 growth.seconds(),
                 availableByDevice,
-                CodingViews.of(local.encodedSpace()),
+                CodingViews.of(localDevices.encodedSpace()),
                 CapacityViews.byClass(classes.stream()));
     }
 
     private SortedMap<Integer, Long> blocks(ChunkDevice device) {
         var done = new CompletableFuture<SortedMap<Integer, Long>>();
         device.blocksOfPools(control.newest().pools().keySet(), Runnable::run, done::complete);
-        try {
-            return done.get(DEVICE_MILLIS_MAX, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return new TreeMap<>();
-        } catch (TimeoutException e) {
-            return new TreeMap<>();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        }
+        return Waits.result(Scheduler.SYSTEM, done, Duration.ofMillis(DEVICE_MILLIS_MAX))
+                .orElseGet(TreeMap::new);
     }
 
     /**
@@ -112,9 +95,7 @@ public final class CapacityOperations {
 
     /** The reports of the nodes that answer. */
     public Map<NodeId, Schemas.LocalCapacity> answers(ControlState state) {
-        NodeId self = local.self().node();
-        List<NodeRecord> others =
-                state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
+        List<NodeRecord> others = Peers.others(state.nodes().values(), self);
         Map<NodeId, Schemas.LocalCapacity> answers =
                 new TreeMap<>(peers.get(others, Schemas.LocalCapacity.class));
         answers.put(self, local());

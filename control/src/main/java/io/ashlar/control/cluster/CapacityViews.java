@@ -29,14 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Computes capacity figures from one control state and the nodes' reports. */
-final class CapacityViews {
-    private final ControlState state;
-    private final Map<NodeId, LocalCapacity> answers;
-
-    CapacityViews(ControlState state, Map<NodeId, LocalCapacity> answers) {
-        this.state = state;
-        this.answers = answers;
-    }
+record CapacityViews(ControlState state, Map<NodeId, LocalCapacity> answers) {
 
     /**
      * @param lost the node whose loss is to be simulated, if any

@@ -12,9 +12,13 @@ import io.ashlar.control.checks.ClusterSurvey;
 import io.ashlar.control.checks.HealthChecks;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.LocalDevice;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalDevices;
+import io.ashlar.control.core.LocalKeys;
+import io.ashlar.control.core.LocalRaft;
+import io.ashlar.control.core.LocalStatus;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Peers;
+import io.ashlar.control.core.Waits;
 import io.ashlar.control.views.ClusterViews;
 import io.ashlar.control.views.CodingViews;
 import io.ashlar.control.views.CopyingViews;
@@ -35,28 +39,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Read-only requests for status, nodes and placement groups. They work without a leader. */
-public final class ClusterOperations {
+public record ClusterOperations(
+        ControlAccess control,
+        ProcessId process,
+        LocalRaft raft,
+        LocalDevices localDevices,
+        LocalStatus localStatus,
+        Supplier<LocalKeys> localKeys,
+        Peers peers) {
     private static final Duration HEARTBEAT_WAIT_MAX = Duration.ofSeconds(1);
     private static final Duration HEARTBEAT_POLL = Duration.ofMillis(50);
 
-    private final ControlAccess control;
-    private final LocalNode local;
-    private final Peers peers;
-
-    public ClusterOperations(ControlAccess control, LocalNode local, Peers peers) {
-        this.control = control;
-        this.local = local;
-        this.peers = peers;
-    }
-
     /** Queries every node's local status; this node's is read directly. */
     public Map<NodeId, Schemas.Local> answers(ControlState state) {
-        NodeId self = local.self().node();
-        List<NodeRecord> others =
-                state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
+        NodeId self = process.node();
+        List<NodeRecord> others = Peers.others(state.nodes().values(), self);
         Map<NodeId, Schemas.Local> answers = peers.ask(others);
         answers.put(self, local());
         return answers;
@@ -64,7 +65,7 @@ public final class ClusterOperations {
 
     public ClusterViews views(ControlState state) {
         Map<NodeId, Schemas.Local> answers = answers(state);
-        return new ClusterViews(state, answers, local.voters(), heard(state, answers));
+        return new ClusterViews(state, answers, raft.voters(), heard(state, answers));
     }
 
     /**
@@ -76,22 +77,19 @@ public final class ClusterOperations {
                 state.nodes().values().stream()
                         .filter(node -> !answers.containsKey(node.id()))
                         .map(NodeRecord::process)
-                        .filter(process -> local.hasHeartbeat(process, HEARTBEAT_WAIT_MAX))
+                        .filter(other -> localStatus.hasHeartbeat(other, HEARTBEAT_WAIT_MAX))
                         .collect(Collectors.toCollection(ArrayList::new));
         Set<NodeId> heard = new TreeSet<>();
         Duration waited = Duration.ZERO;
         while (!waiting.isEmpty() && waited.compareTo(HEARTBEAT_WAIT_MAX) < 0) {
-            try {
-                control.env().clock().sleep(HEARTBEAT_POLL.toNanos());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+            if (!Waits.sleep(control.env().clock(), HEARTBEAT_POLL.toNanos())) {
                 break;
             }
             waited = waited.plus(HEARTBEAT_POLL);
-            for (ProcessId process : List.copyOf(waiting)) {
-                if (local.hasHeartbeat(process, waited)) {
-                    waiting.remove(process);
-                    heard.add(process.node());
+            for (ProcessId other : List.copyOf(waiting)) {
+                if (localStatus.hasHeartbeat(other, waited)) {
+                    waiting.remove(other);
+                    heard.add(other.node());
                 }
             }
         }
@@ -102,11 +100,11 @@ public final class ClusterOperations {
     public ClusterSurvey survey(ControlState state) {
         long askedMillis = control.env().millis();
         Map<NodeId, Schemas.Local> answers = answers(state);
-        Set<NodeId> voters = local.voters();
+        Set<NodeId> voters = raft.voters();
         Set<NodeId> heard = heard(state, answers);
         ClusterViews views = new ClusterViews(state, answers, voters, heard);
         return new ClusterSurvey(
-                local.self().node(),
+                process.node(),
                 control.isInTouch(),
                 state,
                 answers,
@@ -122,35 +120,35 @@ public final class ClusterOperations {
 
     public Schemas.Local local() {
         ControlState state = control.newest();
-        List<String> stalled = local.stalled();
+        List<String> stalled = localStatus.stalled();
         return new Schemas.Local(
                 state.clusterId(),
-                local.self().node().value(),
-                HealthRules.hex(local.self().incarnation()),
+                process.node().value(),
+                HealthRules.hex(process.incarnation()),
                 control.isInTouch(),
                 control.isLeader(),
-                local.isReady(),
+                localStatus.isReady(),
                 state.index(),
-                local.devices().stream().map(device -> device(device, state)).toList(),
-                ScrubViews.of(local.scrubs(), state),
+                localDevices.all().stream().map(device -> device(device, state)).toList(),
+                ScrubViews.of(localStatus.scrubs(), state),
                 new Schemas.NodeKeys(
-                        local.keys().keys().ids().stream().map(KeyId::toString).toList(),
-                        local.keys().problem().orElse(null)),
-                LinkViews.view(local.links().lost()),
+                        localKeys.get().keys().ids().stream().map(KeyId::toString).toList(),
+                        localKeys.get().problem().orElse(null)),
+                LinkViews.view(localStatus.links().lost()),
                 stalled.isEmpty() ? null : stalled,
-                local.dataLinks().stream().map(LinkViews::dataLink).toList(),
-                local.conditions(),
+                localStatus.dataLinks().stream().map(LinkViews::dataLink).toList(),
+                localStatus.conditions(),
                 control.env().millis(),
-                local.canVote(),
-                local.copying().orElse(null),
-                CodingViews.of(local.encodedSpace()));
+                raft.canVote(),
+                localStatus.copying().orElse(null),
+                CodingViews.of(localDevices.encodedSpace()));
     }
 
     private Schemas.Device device(LocalDevice device, ControlState state) {
-        NodeRecord node = state.nodes().get(local.self().node());
+        NodeRecord node = state.nodes().get(process.node());
         long replicas =
                 state.placementGroups().values().stream()
-                        .map(group -> group.members().get(local.self().node()))
+                        .map(group -> group.members().get(process.node()))
                         .filter(member -> member != null && member.device().equals(device.id()))
                         .count();
         Space space = device.device().map(ChunkDevice::space).orElse(null);
@@ -159,13 +157,13 @@ public final class ClusterOperations {
                         .or(() -> device.device().flatMap(ChunkDevice::failure))
                         .orElse(null);
         Optional<IndexSpace> index = device.device().flatMap(ChunkDevice::indexSpace);
-        List<Schemas.Disk> disks = local.disks(device.id());
+        List<Schemas.Disk> disks = localDevices.disks(device.id());
         return new Schemas.Device(
                 device.id().value(),
                 space == null ? null : space.capacityBytes(),
                 space == null ? null : space.usedBytes(),
                 space != null && space.writable() && failure == null,
-                space != null && space.freePercent() <= 100 - local.nearlyFullPercent(),
+                space != null && space.freePercent() <= 100 - localDevices.nearlyFullPercent(),
                 failure,
                 device.directory().toString(),
                 space == null ? null : space.fileSystem().usedBytes(),
@@ -184,7 +182,7 @@ public final class ClusterOperations {
                         .orElse(null),
                 disks.isEmpty() ? null : disks,
                 space != null && space.hasHeadroom() && failure == null,
-                index.map(each -> each.isNearlyFull(local.nearlyFullPercent())).orElse(null),
+                index.map(each -> each.isNearlyFull(localDevices.nearlyFullPercent())).orElse(null),
                 index.map(IndexSpace::isFull).orElse(null));
     }
 
@@ -197,7 +195,7 @@ public final class ClusterOperations {
         ControlState state = control.newestKnown();
         ClusterSurvey survey = survey(state);
         Map<NodeId, Schemas.Local> answers = survey.answers();
-        ClusterViews views = new ClusterViews(state, answers, local.voters(), survey.heard());
+        ClusterViews views = new ClusterViews(state, answers, raft.voters(), survey.heard());
         Schemas.Groups groups = views.groups();
         boolean hasStall = answers.values().stream().anyMatch(answer -> answer.stalled() != null);
         Health health =
@@ -213,12 +211,12 @@ public final class ClusterOperations {
         Schemas.HealthReport report = HealthChecks.report(survey);
         return new Schemas.Status(
                 state.clusterId(),
-                local.targetName(),
+                localStatus.targetName(),
                 health,
-                local.self().node().value(),
+                process.node().value(),
                 control.isInTouch(),
                 leader,
-                local.term(),
+                raft.term(),
                 state.index(),
                 survey.nodes(),
                 views.pools(),
@@ -231,7 +229,7 @@ public final class ClusterOperations {
                 UpgradeViews.formats(state),
                 CopyingViews.of(state, answers.values()),
                 state.nodes().values().stream().anyMatch(NodeRecord::hasNvme)
-                        ? local.subsystemNqn()
+                        ? localStatus.subsystemNqn()
                         : null,
                 state.highestNodeId(),
                 control.timers().label(),

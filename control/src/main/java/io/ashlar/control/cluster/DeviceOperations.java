@@ -10,7 +10,7 @@ import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalDevice;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalDevices;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -20,17 +20,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** Drains, classifies and replaces devices. */
-public final class DeviceOperations {
-
-    private final ControlAccess control;
-    private final ClusterOperations cluster;
-    private final LocalNode local;
-
-    public DeviceOperations(ControlAccess control, ClusterOperations cluster, LocalNode local) {
-        this.cluster = cluster;
-        this.control = control;
-        this.local = local;
-    }
+public record DeviceOperations(
+        ControlAccess control, ClusterOperations cluster, NodeId self, LocalDevices localDevices) {
 
     public Schemas.DeviceState setState(String node, String device, Schemas.DeviceState request) {
         boolean isDraining = "DRAINING".equals(request.state());
@@ -57,7 +48,7 @@ public final class DeviceOperations {
     public Optional<NodeRecord> otherNode(String node, String device) {
         NodeRecord record = Lookup.node(control.current(), node);
         parse(device);
-        return Optional.of(record).filter(_ -> !record.id().equals(local.self().node()));
+        return Optional.of(record).filter(_ -> !record.id().equals(self));
     }
 
     /** Replaces a failed device of this node. The result is empty in a dry run. */
@@ -67,7 +58,7 @@ public final class DeviceOperations {
         NodeRecord record = Lookup.node(state, node);
         DeviceId id = parse(device);
         LocalDevice found =
-                local.devices().stream()
+                localDevices.all().stream()
                         .filter(d -> d.id().equals(id))
                         .findFirst()
                         .orElseThrow(() ->
@@ -90,7 +81,7 @@ public final class DeviceOperations {
         try {
             return Optional.of(
                     new Schemas.DeviceReplaced(
-                            id.value(), local.replace(id, loss.isPresent()).value()));
+                            id.value(), localDevices.replace(id, loss.isPresent()).value()));
         } catch (DeviceException e) {
             String message = String.valueOf(e.getMessage());
             int semicolon = message.lastIndexOf("; ");

@@ -6,37 +6,31 @@ import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.Inspection;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.common.Scheduler;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Crc32c;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalDevices;
+import io.ashlar.control.core.Waits;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** This node's own digests of a group's chunks, so that replicas can be compared. */
-public final class DigestOperations {
+public record DigestOperations(ControlAccess control, NodeId self, LocalDevices localDevices) {
     private static final int TIMEOUT_SECONDS = 60;
-
-    private final ControlAccess control;
-    private final LocalNode local;
-
-    public DigestOperations(ControlAccess control, LocalNode local) {
-        this.control = control;
-        this.local = local;
-    }
 
     public Schemas.Digests digests(
             String group, @Nullable String after, int limit, boolean isCounted) {
@@ -61,14 +55,14 @@ public final class DigestOperations {
             }
             last = chunks.size() == limit ? chunks.getLast() : last;
         }
-        return new Schemas.Digests(local.self().node().value(), pg.toString(), digests, next(last));
+        return new Schemas.Digests(self.value(), pg.toString(), digests, next(last));
     }
 
     /** A member's own device, since another may have a copy while the replica moves. */
     private List<ChunkDevice> devicesOf(PgId pg) {
         PgConfig config = control.newest().placementGroups().get(pg);
-        Member member = config == null ? null : config.members().get(local.self().node());
-        return local.replicaDevices().stream()
+        Member member = config == null ? null : config.members().get(self);
+        return localDevices.replicaDevices().stream()
                 .filter(device -> member == null || member.device().equals(device.id()))
                 .toList();
     }
@@ -98,23 +92,11 @@ public final class DigestOperations {
         return last == null ? null : last.toString();
     }
 
-    private interface Start<T> {
-        void with(CompletableFuture<T> done);
-    }
-
-    private static <T> T await(Start<T> start) {
+    private static <T> T await(Consumer<CompletableFuture<T>> start) {
         var done = new CompletableFuture<T>();
-        start.with(done);
-        try {
-            return done.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw slow();
-        } catch (TimeoutException e) {
-            throw slow();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        }
+        start.accept(done);
+        return Waits.result(Scheduler.SYSTEM, done, Duration.ofSeconds(TIMEOUT_SECONDS))
+                .orElseThrow(DigestOperations::slow);
     }
 
     private static ControlException slow() {

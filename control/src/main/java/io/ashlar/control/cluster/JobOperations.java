@@ -18,16 +18,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Lists, starts, pauses, resumes and cancels jobs. */
-public final class JobOperations {
-    private final ControlAccess control;
-    private final ClusterOperations cluster;
-    private final JobStamps stamps;
-
-    public JobOperations(ControlAccess control, ClusterOperations cluster, JobStamps stamps) {
-        this.control = control;
-        this.cluster = cluster;
-        this.stamps = stamps;
-    }
+public record JobOperations(ControlAccess control, ClusterOperations cluster, JobStamps stamps) {
 
     /** All retained jobs, oldest first. */
     public List<Schemas.Job> list() {

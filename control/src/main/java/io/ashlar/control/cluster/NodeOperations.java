@@ -5,7 +5,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalRaft;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -19,22 +19,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Requests that cordon, drain, uncordon, replace, configure and remove nodes. */
-public final class NodeOperations {
+public record NodeOperations(
+        ControlAccess control, ClusterOperations cluster, LocalRaft raft, JobStamps stamps) {
     /** Covers a change of voters, including an election. */
     private static final int TAKE_OUT_SECONDS_MAX = 12;
-
-    private final ControlAccess control;
-    private final ClusterOperations cluster;
-    private final LocalNode local;
-    private final JobStamps stamps;
-
-    public NodeOperations(
-            ControlAccess control, ClusterOperations cluster, LocalNode local, JobStamps stamps) {
-        this.control = control;
-        this.cluster = cluster;
-        this.local = local;
-        this.stamps = stamps;
-    }
 
     /** Sets a node's administrative state, and returns the node. */
     public Schemas.Node setState(String text, Schemas.NodeState request) {
@@ -127,7 +115,7 @@ public final class NodeOperations {
 
     private void takeOut(NodeId node) {
         try {
-            local.takeOut(node).orTimeout(TAKE_OUT_SECONDS_MAX, TimeUnit.SECONDS).join();
+            raft.takeOut(node).orTimeout(TAKE_OUT_SECONDS_MAX, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw ControlException.conflict(

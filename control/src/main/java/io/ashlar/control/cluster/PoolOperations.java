@@ -31,19 +31,11 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Requests about pools. */
-public final class PoolOperations {
+public record PoolOperations(
+        ControlAccess control,
+        Function<ControlState, Map<NodeId, Schemas.LocalCapacity>> capacities) {
     private static final int GROUPS_DEFAULT = 64;
     private static final int REPLICAS_DEFAULT = 3;
-
-    private final ControlAccess control;
-    private final Function<ControlState, Map<NodeId, Schemas.LocalCapacity>> capacities;
-
-    public PoolOperations(
-            ControlAccess control,
-            Function<ControlState, Map<NodeId, Schemas.LocalCapacity>> capacities) {
-        this.capacities = capacities;
-        this.control = control;
-    }
 
     public List<Schemas.Pool> list() {
         return views(control.current());
@@ -114,9 +106,7 @@ public final class PoolOperations {
     public Schemas.Pool set(String name, Schemas.PoolSettings wanted) {
         Optional<Compression> compression =
                 Optional.ofNullable(wanted.compression()).map(PoolOperations::compression);
-        if (wanted.equals(
-                new Schemas.PoolSettings(
-                        null, null, null, null, null, null, wanted.force(), null, null, null))) {
+        if (wanted.equals(Schemas.PoolSettings.builder().force(wanted.force()).build())) {
             throw ControlException.invalid(
                     "no setting is given",
                     "give 'compression', 'replicas', 'inSyncMin', 'placementGroups', 'code', 'coldSeconds', 'sites', 'deviceClass' or 'fragmentClass'");

@@ -156,7 +156,7 @@ final class PoolSpace {
     }
 
     /**
-     * What the node's listed devices have available above their headroom, and the pool's part of
+     * The free space above the headroom of the node's listed devices, plus the pool's own data on
      * them.
      */
     private double room(NodeRecord node, Optional<DeviceClass> wanted) {

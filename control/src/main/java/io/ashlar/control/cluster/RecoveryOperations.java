@@ -3,7 +3,7 @@ package io.ashlar.control.cluster;
 import io.ashlar.api.Schemas;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalRaft;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Timestamps;
 import io.ashlar.metadata.cluster.ClusterCommand;
@@ -17,14 +17,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Requests about state exports, and about volumes held by a recovery. */
-public final class RecoveryOperations {
-    private final ControlAccess control;
-    private final LocalNode local;
-
-    public RecoveryOperations(ControlAccess control, LocalNode local) {
-        this.control = control;
-        this.local = local;
-    }
+public record RecoveryOperations(ControlAccess control, LocalRaft raft) {
 
     /** Works without a leader, when it is needed most. */
     public Schemas.Backup backup() {
@@ -36,7 +29,7 @@ public final class RecoveryOperations {
                     "start a majority of the voters, or copy a state export from 'control-state' on a data disk");
         }
         long now = control.env().millis();
-        byte[] file = RecoveryFiles.encode(new StateExport(state, now, local.term()));
+        byte[] file = RecoveryFiles.encode(new StateExport(state, now, raft.term()));
         return new Schemas.Backup(
                 state.clusterId(),
                 state.index(),

@@ -13,15 +13,7 @@ import java.util.TreeMap;
  * Reports scrub results. Each node scrubs the groups of which it is primary, so the status combines
  * all nodes' reports. Scrubs are started as jobs.
  */
-public final class ScrubOperations {
-
-    private final ControlAccess control;
-    private final ClusterOperations cluster;
-
-    public ScrubOperations(ControlAccess control, ClusterOperations cluster) {
-        this.control = control;
-        this.cluster = cluster;
-    }
+public record ScrubOperations(ControlAccess control, ClusterOperations cluster) {
 
     public Schemas.ScrubState state() {
         SortedMap<Integer, Schemas.NodeScrub> nodes = new TreeMap<>();

@@ -14,12 +14,7 @@ import java.time.Duration;
 import java.util.Objects;
 
 /** Settings of the whole cluster. */
-public final class SettingsOperations {
-    private final ControlAccess control;
-
-    public SettingsOperations(ControlAccess control) {
-        this.control = control;
-    }
+public record SettingsOperations(ControlAccess control) {
 
     public Schemas.Settings show() {
         return view(control.current());
@@ -55,9 +50,7 @@ public final class SettingsOperations {
                         trash == null ? present.trash() : Duration.ofSeconds(trash));
         String problem = wanted.problem();
         if (problem != null) {
-            int semicolon = problem.lastIndexOf("; ");
-            throw ControlException.invalid(
-                    problem.substring(0, semicolon), problem.substring(semicolon + 2));
+            throw ControlException.invalid(problem);
         }
         FailoverMode failover =
                 request.failover() == null

@@ -17,14 +17,7 @@ import org.jspecify.annotations.Nullable;
  * group. The answer describes the present and reserves nothing. A node that does not answer counts
  * as stopped.
  */
-public final class StopCheckOperations {
-    private final ControlAccess control;
-    private final ClusterOperations cluster;
-
-    public StopCheckOperations(ControlAccess control, ClusterOperations cluster) {
-        this.control = control;
-        this.cluster = cluster;
-    }
+public record StopCheckOperations(ControlAccess control, ClusterOperations cluster) {
 
     /**
      * @param list node ids, separated by commas

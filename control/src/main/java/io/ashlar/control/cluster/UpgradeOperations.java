@@ -8,14 +8,7 @@ import io.ashlar.metadata.cluster.Versions;
 import io.ashlar.metadata.state.ControlState;
 
 /** Shows and finalizes a rolling upgrade. */
-public final class UpgradeOperations {
-    private final ControlAccess control;
-    private final ClusterOperations cluster;
-
-    public UpgradeOperations(ControlAccess control, ClusterOperations cluster) {
-        this.control = control;
-        this.cluster = cluster;
-    }
+public record UpgradeOperations(ControlAccess control, ClusterOperations cluster) {
 
     /** Works without a leader. */
     public Schemas.Upgrade show() {

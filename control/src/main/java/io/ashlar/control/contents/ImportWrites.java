@@ -2,31 +2,21 @@ package io.ashlar.control.contents;
 
 import io.ashlar.common.Scheduler;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.ImportWriter;
+import io.ashlar.control.core.Waits;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
 import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 
 /** Blocking writes to a volume that is being imported. Thread-safe. */
-public final class ImportWrites {
+public record ImportWrites(ImportWriter writer, Scheduler clock) {
     /** How long a write is retried after a transient error. */
     private static final Duration WRITE_MAX = Duration.ofSeconds(25);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
-
-    private final Scheduler clock;
-    private final LocalNode local;
-
-    public ImportWrites(LocalNode local, Scheduler clock) {
-        this.clock = clock;
-        this.local = local;
-    }
 
     /**
      * Retries transient errors, as a host would. A stream writes each range once, so order does not
@@ -38,17 +28,18 @@ public final class ImportWrites {
             VolumeRecord volume, UUID stream, IoRequest command, String spaceRemedy) {
         long end = clock.nanos() + WRITE_MAX.toNanos();
         while (true) {
-            IoResult result = await(local.importWriter().submit(stream, command));
+            IoResult result =
+                    Waits.result(clock, writer.submit(stream, command), WRITE_MAX)
+                            .orElseThrow(ImportWrites::slow);
             if (result instanceof IoResult.Done done) {
                 return done;
             }
             IoError error = result instanceof IoResult.Failed(IoError why) ? why : IoError.INTERNAL;
             switch (error) {
                 case FENCED, UNREACHABLE, OVERLOADED, ABORTED -> {
-                    if (clock.nanos() > end) {
+                    if (clock.nanos() > end || !Waits.sleep(clock, RETRY_DELAY.toNanos())) {
                         throw slow();
                     }
-                    sleep(RETRY_DELAY);
                 }
                 case OUT_OF_SPACE ->
                         throw ControlException.conflict(
@@ -66,28 +57,6 @@ public final class ImportWrites {
                                 "a write failed: " + error,
                                 "look at the log of the volume's owner");
             }
-        }
-    }
-
-    private IoResult await(CompletableFuture<IoResult> submitted) {
-        try {
-            return clock.get(submitted, WRITE_MAX.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw slow();
-        } catch (TimeoutException e) {
-            throw slow();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        }
-    }
-
-    private void sleep(Duration time) {
-        try {
-            clock.sleep(time.toNanos());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw slow();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ashlar.control.contents;
 
 import io.ashlar.common.Scheduler;
+import io.ashlar.control.core.Waits;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -30,11 +31,7 @@ public final class Pacer implements LongConsumer {
         long rate = bytesPerSecond.getAsLong();
         if (rate > 0) {
             long until = reserve(bytes * TimeUnit.SECONDS.toNanos(1) / rate);
-            try {
-                clock.sleep(Math.max(0, until - clock.nanos()));
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
+            Waits.sleep(clock, Math.max(0, until - clock.nanos()));
         }
     }
 

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the data of snapshots and their differences. Any node serves this from the placement
  * groups, one page or piece per request, so the volume's size does not matter.
  */
-public final class SnapshotContents {
+public record SnapshotContents(
+        ControlAccess control, BlockGroups groups, TransferThrottle throttle) {
     /** Maximum data bytes per response. */
     public static final int PIECE_BYTES_MAX = Sizes.PAYLOAD_BYTES_MAX;
 
@@ -86,16 +87,6 @@ public final class SnapshotContents {
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed
     public record Piece(byte[] data, int checksum) {}
-
-    private final ControlAccess control;
-    private final BlockGroups groups;
-    private final TransferThrottle throttle;
-
-    public SnapshotContents(ControlAccess control, BlockGroups groups, TransferThrottle throttle) {
-        this.control = control;
-        this.groups = groups;
-        this.throttle = throttle;
-    }
 
     private static Found find(ControlState state, String volume, String name) {
         VolumeRecord record = Lookup.withSnapshots(state, volume);

@@ -1,6 +1,7 @@
 package io.ashlar.control.contents;
 
 import io.ashlar.common.Scheduler;
+import io.ashlar.control.core.Waits;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -56,10 +57,6 @@ public final class TransferThrottle {
     }
 
     private void sleep(long nanos) {
-        try {
-            clock.sleep(nanos);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the transfer is complete anyway
-        }
+        Waits.sleep(clock, nanos); // the transfer is complete anyway
     }
 }

@@ -5,13 +5,14 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.volume.VolumeSnapshots;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Runs the commands that need a barrier: the volumes' owners drain and hold their I/O. */
-public record Barriers(ControlAccess control, LocalNode local) {
+public record Barriers(ControlAccess control, VolumeSnapshots snapshots) {
     /** Changes the volumes' layers while their owners hold I/O; returns the resulting state. */
     public ControlState change(
             List<VolumeRecord> of, Function<SortedMap<VolumeId, Long>, Command> command) {
@@ -25,8 +26,7 @@ public record Barriers(ControlAccess control, LocalNode local) {
         List<VolumeId> ids = of.stream().map(VolumeRecord::id).toList();
         return after(
                 control.submitted((asked, done) ->
-                        local.snapshots()
-                                .change(ids, command.andThen(asked), Runnable::run, done)));
+                        snapshots.change(ids, command.andThen(asked), Runnable::run, done)));
     }
 
     /**
@@ -37,8 +37,7 @@ public record Barriers(ControlAccess control, LocalNode local) {
             VolumeRecord volume, Function<SortedMap<VolumeId, Long>, Command> command) {
         return after(
                 control.submittedPlain(done ->
-                        local.snapshots()
-                                .change(List.of(volume.id()), command, Runnable::run, done)));
+                        snapshots.change(List.of(volume.id()), command, Runnable::run, done)));
     }
 
     private ControlState after(Outcome.Applied applied) {

@@ -73,7 +73,7 @@ public record Caller(String address, String user, String token, Grant grant) {
         return tokenHash().isEmpty() ? "" : Projects.projectOf(token);
     }
 
-    /** Throws an {@link ControlException} unless the caller is a mirror peer. */
+    /** Throws a {@link ControlException} unless the caller is a mirror peer. */
     public OfPeer peer() {
         if (grant instanceof OfPeer peer) {
             return peer;

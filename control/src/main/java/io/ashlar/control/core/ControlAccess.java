@@ -10,11 +10,9 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.state.ControlState;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -268,16 +266,8 @@ public final class ControlAccess {
 
     /** Returns {@code otherwise} after a timeout or an interrupt. */
     private <T> T await(CompletableFuture<T> future, int seconds, T otherwise) {
-        try {
-            return environment.clock().get(future, TimeUnit.SECONDS.toNanos(seconds));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return otherwise;
-        } catch (TimeoutException e) {
-            return otherwise;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        }
+        return Waits.result(environment.clock(), future, Duration.ofSeconds(seconds))
+                .orElse(otherwise);
     }
 
     private static ControlException outOfTouch() {

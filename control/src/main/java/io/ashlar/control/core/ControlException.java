@@ -118,6 +118,11 @@ public final class ControlException extends RuntimeException {
         };
     }
 
+    /** For a text in the form "problem; remedy". */
+    public static ControlException invalid(String text) {
+        return of(Kind.INVALID, "invalid", text);
+    }
+
     /** For a message in the form "problem; remedy". */
     private static ControlException of(Kind kind, String code, String message) {
         int semicolon = message.lastIndexOf("; ");

@@ -5,10 +5,16 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.NodeRecord;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 
 /** Queries to the other nodes. */
 public interface Peers {
+    /** The nodes without this one. */
+    static List<NodeRecord> others(Collection<NodeRecord> nodes, NodeId self) {
+        return nodes.stream().filter(node -> !node.id().equals(self)).toList();
+    }
+
     /** Queries all nodes in parallel, for at most a second. Nodes that do not reply are omitted. */
     Map<NodeId, Schemas.Local> ask(Collection<NodeRecord> nodes);
 
@@ -18,7 +24,7 @@ public interface Peers {
     /** Like {@link #ask}, for a volume's fence certificates. */
     Map<NodeId, Schemas.FenceProof> fenceProofs(Collection<NodeRecord> nodes, VolumeId volume);
 
-    /** The counters, perhaps without histograms and stages. It waits some seconds. */
+    /** The counters, perhaps without histograms and stages. It waits a few seconds. */
     default Map<NodeId, Schemas.OwnerCounts> briefCounts(Collection<NodeRecord> nodes) {
         return get(nodes, Schemas.OwnerCounts.class);
     }
@@ -29,6 +35,9 @@ public interface Peers {
         return Map.of();
     }
 
-    /** Has a node try a backup repository. Throws a {@link ControlException} without a reply. */
+    /**
+     * Asks a node to test its access to a backup repository. Throws a {@link ControlException}
+     * without a reply.
+     */
     Schemas.RepositoryCheck checkRepository(NodeRecord node, String repository);
 }

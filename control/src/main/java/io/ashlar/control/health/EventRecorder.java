@@ -21,21 +21,13 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** On the Raft leader, runs the health checks and records each change in the {@link EventLog}. */
-public final class EventRecorder {
+public record EventRecorder(ControlAccess control, ClusterOperations cluster) {
 
     private static final Duration PERIOD = Duration.ofSeconds(10);
     private static final int FORMAT_VERSION = 2;
 
     /** So that a condition of every volume leaves room for a lost node. */
     private static final int OPEN_PER_CODE_MAX = 24;
-
-    private final ControlAccess control;
-    private final ClusterOperations cluster;
-
-    public EventRecorder(ControlAccess control, ClusterOperations cluster) {
-        this.control = control;
-        this.cluster = cluster;
-    }
 
     public Task task() {
         return Task.every("health events", PERIOD, this::record).onLeader(control::isLeader);

@@ -8,7 +8,6 @@ import io.ashlar.control.checks.Subjects;
 import io.ashlar.control.cluster.ClusterOperations;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.control.core.Timestamps;
 import io.ashlar.control.views.ProjectViews;
@@ -16,26 +15,22 @@ import io.ashlar.metadata.health.ClusterEvent;
 import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.health.HealthMute;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.volume.VolumeMoves;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Health conditions, their history and mutes, and metrics. Reads work without a leader. */
-public final class HealthOperations {
+public record HealthOperations(
+        ControlAccess control,
+        ClusterOperations cluster,
+        VolumeMoves moves,
+        Supplier<String> localMetrics) {
     private static final Duration MUTE_MAX = Duration.ofDays(365);
-
-    private final ControlAccess control;
-    private final ClusterOperations cluster;
-    private final LocalNode local;
-
-    public HealthOperations(ControlAccess control, ClusterOperations cluster, LocalNode local) {
-        this.control = control;
-        this.cluster = cluster;
-        this.local = local;
-    }
 
     public Schemas.HealthReport report() {
         return HealthChecks.report(cluster.survey(control.newestKnown()));
@@ -61,11 +56,11 @@ public final class HealthOperations {
     public String metrics() {
         ControlState state = control.newest();
         return (ProjectContext.project().isEmpty()
-                        ? local.metrics()
+                        ? localMetrics.get()
                                 + ClusterMetrics.of(cluster.survey(state))
                                 + BackupMetrics.of(state)
                                 + MirrorMetrics.of(state.mirrors(), control.env().millis())
-                        : VolumeMetrics.of(state.volumes(), local.moves().statistics()))
+                        : VolumeMetrics.of(state.volumes(), moves.statistics()))
                 + ProjectMetrics.of(ProjectViews.visible(control.unfiltered()));
     }
 

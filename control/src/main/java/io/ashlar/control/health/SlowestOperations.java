@@ -1,6 +1,7 @@
 package io.ashlar.control.health;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
@@ -8,11 +9,13 @@ import io.ashlar.common.trace.SlowLog;
 import io.ashlar.common.trace.Steps;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.LocalDevice;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalDevices;
 import io.ashlar.control.core.Peers;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.replication.ReplicationCounters;
+import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.statistics.VolumeCounters;
 import java.util.HashMap;
 import java.util.List;
@@ -24,23 +27,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The slowest recent commands of hosts, from the logs of all nodes. */
-public final class SlowestOperations {
-
-    private final ControlAccess control;
-    private final LocalNode local;
-    private final Peers peers;
-
-    public SlowestOperations(ControlAccess control, LocalNode local, Peers peers) {
-        this.control = control;
-        this.local = local;
-        this.peers = peers;
-    }
+public record SlowestOperations(
+        ControlAccess control,
+        NodeId self,
+        Clock clock,
+        LocalDevices localDevices,
+        VolumeMoves moves,
+        ReplicationCounters groupCounters,
+        Peers peers) {
 
     public Schemas.SlowCommands slowest(int seconds, int rows) {
         ControlState state = control.newestKnown();
-        NodeId self = local.self().node();
-        List<NodeRecord> others =
-                state.servers().stream().filter(node -> !node.id().equals(self)).toList();
+        List<NodeRecord> others = Peers.others(state.servers(), self);
         long nowMillis = control.env().millis();
         Schemas.SlowSteps own = local();
         SortedMap<NodeId, Schemas.SlowSteps> steps =
@@ -80,9 +78,12 @@ public final class SlowestOperations {
         }
 
         Schemas.LastReplica describe(Schemas.LastReplica replica) {
-            for (LocalDevice device : local.devices()) {
+            for (LocalDevice device : localDevices.all()) {
                 if (device.id().value().equals(replica.device())) {
-                    return with(replica, device.directory().toString(), local.disks(device.id()));
+                    return with(
+                            replica,
+                            device.directory().toString(),
+                            localDevices.disks(device.id()));
                 }
             }
             Schemas.Device device = devices.get(replica.device());
@@ -100,14 +101,14 @@ public final class SlowestOperations {
 
     /** This node's logs. They have ages instead of times, since the nodes' clocks may differ. */
     public Schemas.SlowSteps local() {
-        long now = local.clockNanos();
-        VolumeCounters counters = local.moves().counters();
+        long now = clock.nanos();
+        VolumeCounters counters = moves.counters();
         return new Schemas.SlowSteps(
                 counters.slowCommands.entries(now).stream()
                         .map(entry -> atIngress(entry, now))
                         .toList(),
                 counters.slowParts.entries(now).stream().map(entry -> atOwner(entry, now)).toList(),
-                local.groupCounters().slowRequests.entries(now).stream()
+                groupCounters.slowRequests.entries(now).stream()
                         .map(entry -> atGroup(entry, now))
                         .toList());
     }

@@ -1,17 +1,20 @@
 package io.ashlar.control.health;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Peers;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.replication.ReplicationCounters;
+import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.statistics.IoKind;
 import io.ashlar.volume.statistics.IoSample;
 import java.time.Duration;
@@ -56,17 +59,36 @@ public final class StatisticsOperations {
             SortedMap<VolumeId, StageSums> stages) {}
 
     private final ControlAccess control;
-    private final LocalNode local;
+    private final ProcessId process;
+    private final Clock clock;
+    private final VolumeMoves moves;
+    private final ReplicationCounters groupCounters;
     private final Peers peers;
     private final Pause pause;
 
-    public StatisticsOperations(ControlAccess control, LocalNode local, Peers peers) {
-        this(control, local, peers, Thread::sleep);
+    public StatisticsOperations(
+            ControlAccess control,
+            ProcessId process,
+            Clock clock,
+            VolumeMoves moves,
+            ReplicationCounters groupCounters,
+            Peers peers) {
+        this(control, process, clock, moves, groupCounters, peers, Thread::sleep);
     }
 
-    public StatisticsOperations(ControlAccess control, LocalNode local, Peers peers, Pause pause) {
+    public StatisticsOperations(
+            ControlAccess control,
+            ProcessId process,
+            Clock clock,
+            VolumeMoves moves,
+            ReplicationCounters groupCounters,
+            Peers peers,
+            Pause pause) {
         this.control = control;
-        this.local = local;
+        this.process = process;
+        this.clock = clock;
+        this.moves = moves;
+        this.groupCounters = groupCounters;
         this.peers = peers;
         this.pause = pause;
     }
@@ -162,22 +184,20 @@ public final class StatisticsOperations {
     private SortedMap<NodeId, Schemas.OwnerCounts> ask() {
         SortedMap<NodeId, Schemas.OwnerCounts> answers =
                 new TreeMap<>(peers.get(others(), Schemas.OwnerCounts.class));
-        answers.put(local.self().node(), local());
+        answers.put(process.node(), local());
         return answers;
     }
 
     /** The {@link #localBrief} counters of the nodes that answer. */
     public SortedMap<NodeId, Schemas.OwnerCounts> askBriefly() {
         SortedMap<NodeId, Schemas.OwnerCounts> answers = new TreeMap<>(peers.briefCounts(others()));
-        answers.put(local.self().node(), localBrief());
+        answers.put(process.node(), localBrief());
         return answers;
     }
 
     private List<NodeRecord> others() {
-        NodeId self = local.self().node();
-        return control.newestKnown().nodes().values().stream()
-                .filter(n -> !n.id().equals(self))
-                .toList();
+        NodeId self = process.node();
+        return Peers.others(control.newestKnown().nodes().values(), self);
     }
 
     public Schemas.OwnerCounts local(boolean isBrief) {
@@ -187,8 +207,7 @@ public final class StatisticsOperations {
     /** A small part of the size of {@link #local}: no idle volumes, no stages, and one bucket. */
     public Schemas.OwnerCounts localBrief() {
         List<Schemas.VolumeCounts> volumes = new ArrayList<>();
-        local.moves()
-                .statistics()
+        moves.statistics()
                 .forEach((volume, sample) -> {
                     if (sample.byKind().values().stream().anyMatch(done -> done.operations() > 0)) {
                         volumes.add(
@@ -210,12 +229,11 @@ public final class StatisticsOperations {
 
     /** This process's counters. */
     public Schemas.OwnerCounts local() {
-        SortedMap<VolumeId, IoSample> owned = local.moves().statistics();
+        SortedMap<VolumeId, IoSample> owned = moves.statistics();
         Set<VolumeId> known = control.newest().volumes().keySet();
         SortedMap<VolumeId, List<Long>> stages =
                 StageSums.joined(
-                        local.moves().counters().stages.sample(known),
-                        local.groupCounters().stages.sample(known));
+                        moves.counters().stages.sample(known), groupCounters.stages.sample(known));
         SortedSet<VolumeId> busy = new TreeSet<>(owned.keySet());
         busy.addAll(stages.keySet());
         List<Schemas.VolumeCounts> volumes = new ArrayList<>();
@@ -235,9 +253,9 @@ public final class StatisticsOperations {
 
     private Schemas.OwnerCounts ownerCounts(List<Schemas.VolumeCounts> volumes) {
         return new Schemas.OwnerCounts(
-                local.self().node().value(),
-                Long.toHexString(local.self().incarnation()),
-                local.clockNanos(),
+                process.node().value(),
+                Long.toHexString(process.incarnation()),
+                clock.nanos(),
                 volumes);
     }
 

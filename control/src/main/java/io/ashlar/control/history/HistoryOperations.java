@@ -6,7 +6,6 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.HistoryQuery;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Peers;
 import io.ashlar.control.core.ProjectContext;
@@ -17,13 +16,18 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the history. Any server may have been a voter, so all are asked, and each step comes from
- * the one that knows most of it. Needs no leader.
+ * the server with the most complete data. Needs no leader.
  */
-public final class HistoryOperations {
+public record HistoryOperations(
+        ControlAccess control,
+        NodeId self,
+        Function<HistoryQuery, Schemas.LocalHistory> history,
+        Peers peers) {
     private record Merged(HistoryQuery query, SortedMap<Long, Sums> steps, List<String> warnings) {
         String from() {
             return Timestamps.of(query.fromSeconds() * 1000);
@@ -38,16 +42,6 @@ public final class HistoryOperations {
                     .map(step -> point.apply(Timestamps.of(step.getKey() * 1000), step.getValue()))
                     .toList();
         }
-    }
-
-    private final ControlAccess control;
-    private final LocalNode local;
-    private final Peers peers;
-
-    public HistoryOperations(ControlAccess control, LocalNode local, Peers peers) {
-        this.control = control;
-        this.local = local;
-        this.peers = peers;
     }
 
     public Schemas.IoHistory cluster(int step, int steps, int skip) {
@@ -94,7 +88,7 @@ public final class HistoryOperations {
                         .orElseThrow(() ->
                                 ControlException.invalid(
                                         "'kind' is missing or unknown", "give one of " + kinds));
-        return local.history(new HistoryQuery(known, id, from, step, steps));
+        return history.apply(new HistoryQuery(known, id, from, step, steps));
     }
 
     private Schemas.IoHistory io(HistoryQuery.Kind kind, long id, int step, int steps, int skip) {
@@ -130,12 +124,10 @@ public final class HistoryOperations {
         long first = Math.floorDiv(lastMinute, step) + 1 - skip - steps;
         var query = new HistoryQuery(kind, id, Math.max(0, first * step), step, steps);
 
-        NodeId self = local.self().node();
-        List<NodeRecord> others =
-                control.newest().servers().stream().filter(n -> !n.id().equals(self)).toList();
+        List<NodeRecord> others = Peers.others(control.newest().servers(), self);
         SortedMap<NodeId, Schemas.LocalHistory> answers =
                 new TreeMap<>(peers.history(others, query));
-        answers.put(self, local.history(query));
+        answers.put(self, history.apply(query));
 
         SortedMap<Long, Sums> merged = new TreeMap<>();
         List<String> warnings = new ArrayList<>();

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 public final class Meter {
     private static final double MINUTE_NANOS = 60e9;
 
-    /** One missed answer is bridged; the mean of a longer time says little about this minute. */
+    /** One missed sample is tolerated; the mean of a longer time says little about this minute. */
     private static final long INTERVAL_NANOS_MAX = Duration.ofSeconds(150).toNanos();
 
     /** Commands, bytes and nanoseconds, of reads and then of writes. */

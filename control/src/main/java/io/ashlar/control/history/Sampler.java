@@ -4,7 +4,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.HistoryQuery;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalRaft;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
@@ -25,22 +25,25 @@ import java.util.function.Supplier;
 public final class Sampler {
     private static final long MINUTE_MILLIS = 60_000;
 
-    /** A shorter interval would not stand for its minute. */
+    /** A shorter interval would not be representative of its minute. */
     private static final long PAUSE_MILLIS_MIN = 20_000;
 
     private final ControlAccess control;
-    private final LocalNode local;
+    private final NodeId self;
+    private final LocalRaft raft;
     private final Supplier<Map<NodeId, Schemas.OwnerCounts>> counts;
     private final Function<ControlState, Map<NodeId, Schemas.Local>> reports;
     private final Meter meter = new Meter();
 
     public Sampler(
             ControlAccess control,
-            LocalNode local,
+            NodeId self,
+            LocalRaft raft,
             Supplier<Map<NodeId, Schemas.OwnerCounts>> counts,
             Function<ControlState, Map<NodeId, Schemas.Local>> reports) {
         this.control = control;
-        this.local = local;
+        this.self = self;
+        this.raft = raft;
         this.counts = counts;
         this.reports = reports;
     }
@@ -74,11 +77,11 @@ public final class Sampler {
 
     /** A node that is out of touch would report volumes as idle that others have taken over. */
     private boolean isRecorder() {
-        NodeRecord self = control.newest().nodes().get(local.self().node());
-        return self != null
-                && !self.isWitness()
+        NodeRecord node = control.newest().nodes().get(self);
+        return node != null
+                && !node.isWitness()
                 && control.isInTouch()
-                && local.voters().contains(self.id());
+                && raft.voters().contains(self);
     }
 
     /** So that one wrong clock does not move points. */

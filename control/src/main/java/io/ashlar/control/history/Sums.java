@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What is known of a series over some minutes. All values are sums over those minutes, so longer
+ * The samples of a series over some minutes. All values are sums over those minutes, so longer
  * steps are made by addition. The layout is stored and sent to other nodes: only append to it.
  *
  * <pre>
@@ -53,7 +53,10 @@ public record Sums(List<Long> values) {
         return of(sums);
     }
 
-    /** Of two records of the same step, the one that knows more minutes; this one if neither. */
+    /**
+     * Of two records of the same step, the one that covers more minutes; this one if they are
+     * equal.
+     */
     public Sums orFuller(Sums other) {
         return other.minutes() > minutes() ? other : this;
     }

@@ -16,16 +16,7 @@ import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 
 /** Requests about host groups, their members and their mappings. */
-public final class HostGroupOperations {
-    private final ControlAccess control;
-    private final Unmapping unmapping;
-    private final Mapper mapper;
-
-    public HostGroupOperations(ControlAccess control, Unmapping unmapping, Mapper mapper) {
-        this.control = control;
-        this.unmapping = unmapping;
-        this.mapper = mapper;
-    }
+public record HostGroupOperations(ControlAccess control, Unmapping unmapping, Mapper mapper) {
 
     public List<Schemas.HostGroup> list() {
         return ClusterViews.plain(control.current()).hostGroups();

@@ -17,16 +17,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /** Requests about hosts and their mappings. */
-public final class HostOperations {
-    private final ControlAccess control;
-    private final Unmapping unmapping;
-    private final Mapper mapper;
-
-    public HostOperations(ControlAccess control, Unmapping unmapping, Mapper mapper) {
-        this.control = control;
-        this.unmapping = unmapping;
-        this.mapper = mapper;
-    }
+public record HostOperations(ControlAccess control, Unmapping unmapping, Mapper mapper) {
 
     public List<Schemas.Host> list() {
         return ClusterViews.plain(control.current()).hosts();

@@ -7,12 +7,7 @@ import io.ashlar.metadata.state.ControlState;
 import java.util.function.UnaryOperator;
 
 /** Refuses unforced changes that leave a host without a secret for a protocol that it may use. */
-final class Lockouts {
-    private final ControlAccess control;
-
-    Lockouts(ControlAccess control) {
-        this.control = control;
-    }
+record Lockouts(ControlAccess control) {
 
     /** Counts volumes for any host, and those mapped from outside the caller's project. */
     boolean hasVolumesToLose(String name) {

@@ -21,16 +21,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** Maps volumes and snapshots to hosts, host groups and every host. Blocks the calling thread. */
-public final class Mapper {
-    private final ControlAccess control;
-    private final Unmapping unmapping;
-    private final VolumeOperations volumes;
-
-    public Mapper(ControlAccess control, Unmapping unmapping, VolumeOperations volumes) {
-        this.control = control;
-        this.unmapping = unmapping;
-        this.volumes = volumes;
-    }
+public record Mapper(ControlAccess control, Unmapping unmapping, VolumeOperations volumes) {
 
     /**
      * @param name of a volume, or {@code VOLUME@SNAPSHOT}

@@ -4,7 +4,6 @@ import io.ashlar.api.Schemas.HostPath;
 import io.ashlar.api.Schemas.HostPaths;
 import io.ashlar.common.NodeId;
 import io.ashlar.control.core.ControlAccess;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Peers;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -15,31 +14,22 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** The iSCSI sessions and NVMe controllers that hosts have. Needs no leader. */
-public final class PathOperations {
+public record PathOperations(
+        ControlAccess control,
+        NodeId self,
+        Function<HostProtocol, List<AssociationId>> associations,
+        Peers peers) {
 
     private static final Comparator<HostPath> ORDER =
             Comparator.comparing(HostPath::host)
                     .thenComparingInt(HostPath::node)
                     .thenComparing(HostPath::initiatorPort);
 
-    private final ControlAccess control;
-    private final LocalNode local;
-    private final Peers peers;
-
-    public PathOperations(ControlAccess control, LocalNode local, Peers peers) {
-        this.control = control;
-        this.local = local;
-        this.peers = peers;
-    }
-
     public HostPaths all() {
-        NodeId self = local.self().node();
-        List<NodeRecord> others =
-                control.newestKnown().nodes().values().stream()
-                        .filter(node -> !node.id().equals(self))
-                        .toList();
+        List<NodeRecord> others = Peers.others(control.newestKnown().nodes().values(), self);
         Map<NodeId, HostPaths> answers = peers.get(others, HostPaths.class);
         List<HostPath> paths = new ArrayList<>(local().paths());
         answers.values().forEach(answer -> paths.addAll(answer.paths()));
@@ -61,7 +51,7 @@ public final class PathOperations {
         ControlState state = control.newest();
         List<HostPath> paths = new ArrayList<>();
         for (HostProtocol protocol : HostProtocol.values()) {
-            for (AssociationId id : local.associations(protocol)) {
+            for (AssociationId id : associations.apply(protocol)) {
                 paths.add(
                         new HostPath(
                                 state.knownName(id.host()),

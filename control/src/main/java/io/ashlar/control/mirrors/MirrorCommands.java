@@ -23,16 +23,7 @@ import java.util.SortedMap;
 import java.util.function.Function;
 
 /** Submits changes of mirrors, behind a barrier if they need one. Blocks. Thread-safe. */
-public final class MirrorCommands {
-    private final ControlAccess control;
-    private final Barriers barriers;
-    private final VolumeOperations volumes;
-
-    public MirrorCommands(ControlAccess control, Barriers barriers, VolumeOperations volumes) {
-        this.control = control;
-        this.barriers = barriers;
-        this.volumes = volumes;
-    }
+public record MirrorCommands(ControlAccess control, Barriers barriers, VolumeOperations volumes) {
 
     /**
      * @param expectedRevision 0 for any
@@ -53,7 +44,7 @@ public final class MirrorCommands {
     }
 
     /**
-     * Throws an {@link ControlException} if this cluster cannot have copies of a peer's volumes.
+     * Throws a {@link ControlException} if this cluster cannot have copies of a peer's volumes.
      *
      * @param yielding the volumes that a point can rename
      */
@@ -89,18 +80,13 @@ public final class MirrorCommands {
     Command creation(PeerVolume volume, long bytes, String pool) {
         checkCopies(List.of(volume), pool, Set.of());
         return volumes.creation(
-                new Schemas.CreateVolume(
-                        volume.name(),
-                        null,
-                        bytes,
-                        pool,
-                        volume.chunkBytes(),
-                        volume.logicalBlockBytes(),
-                        null,
-                        null,
-                        volume.encrypted(),
-                        null,
-                        null,
-                        null));
+                Schemas.CreateVolume.builder()
+                        .name(volume.name())
+                        .bytes(bytes)
+                        .pool(pool)
+                        .chunkBytes(volume.chunkBytes())
+                        .logicalBlockBytes(volume.logicalBlockBytes())
+                        .encrypted(volume.encrypted())
+                        .build());
     }
 }

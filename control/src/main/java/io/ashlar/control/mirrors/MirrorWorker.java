@@ -36,7 +36,7 @@ public final class MirrorWorker {
     private static final Set<String> REFUSALS = Set.of("quota_exceeded", "invalid");
 
     /**
-     * A step that may fail for good.
+     * A step that may fail permanently.
      *
      * @param id see {@link TransferFailures#onAttempt}
      * @param snapshots names it in messages; empty for the transfer of a point
@@ -89,7 +89,8 @@ public final class MirrorWorker {
             Mirror mirror = state.mirrors().withId(id).orElse(null);
             return mirror != null && step(state, mirror) ? Duration.ZERO : POLL;
         } catch (RuntimeException | Error e) {
-            // An Error too: the mirror must go on if it passes, and be reported until then.
+            // Also catches Errors: the mirror must resume if one is transient, and report it
+            // meanwhile.
             closeReceiver();
             if (clock.nanos() - succeededNanos < TransferFailures.GRACE_NANOS
                     || Thread.currentThread().isInterrupted()) {
@@ -227,7 +228,10 @@ public final class MirrorWorker {
         };
     }
 
-    /** Returns whether the work is about snapshots and is now left out, so that points go on. */
+    /**
+     * Returns whether the work is about snapshots and is now skipped, so that points are still
+     * transferred.
+     */
     private boolean givesUp(
             ControlState state, Mirror mirror, Work work, PeerReport peer, Throwable cause) {
         Schemas.Failure failure = failureOf(cause);

@@ -1,8 +1,9 @@
 package io.ashlar.control.mirrors;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.ProcessId;
 import io.ashlar.control.core.Environment;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalStatus;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.control.tasks.TaskRunner;
 import io.ashlar.control.tasks.TaskSet;
@@ -22,20 +23,11 @@ import java.util.stream.Collectors;
  * Runs this node's share of the mirrors. Each goes to one of the live nodes by rendezvous hashing.
  * Nodes may disagree about that: two workers of a mirror are safe, only slower.
  */
-public final class MirrorWorkers {
+public record MirrorWorkers(
+        MirrorServices services, ProcessId process, LocalStatus localStatus, TaskRunner tasks) {
 
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration ALIVE = Duration.ofSeconds(5);
-
-    private final MirrorServices services;
-    private final LocalNode local;
-    private final TaskRunner tasks;
-
-    public MirrorWorkers(MirrorServices services, LocalNode local, TaskRunner tasks) {
-        this.tasks = tasks;
-        this.services = services;
-        this.local = local;
-    }
 
     public Task task() {
         TaskSet<UUID> workers = new TaskSet<>(tasks, this::worker);
@@ -45,14 +37,14 @@ public final class MirrorWorkers {
 
     private Set<UUID> ownMirrors() {
         ControlState state = services.control().newest();
-        if (state.mirrors().all().isEmpty() || !local.isReady()) {
+        if (state.mirrors().all().isEmpty() || !localStatus.isReady()) {
             return Set.of();
         }
         List<NodeId> alive =
                 state.servers().stream()
                         .filter(node ->
-                                node.process().equals(local.self())
-                                        || local.hasHeartbeat(node.process(), ALIVE))
+                                node.process().equals(process)
+                                        || localStatus.hasHeartbeat(node.process(), ALIVE))
                         .map(NodeRecord::id)
                         .toList();
         return state.mirrors().all().values().stream()
@@ -60,7 +52,7 @@ public final class MirrorWorkers {
                 .filter(id ->
                         alive.stream()
                                 .max(Comparator.comparing(node -> score(id, node)))
-                                .equals(Optional.of(local.self().node())))
+                                .equals(Optional.of(process.node())))
                 .collect(Collectors.toSet());
     }
 

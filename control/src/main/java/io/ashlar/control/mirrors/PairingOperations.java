@@ -31,26 +31,14 @@ import org.jspecify.annotations.Nullable;
  * Pairs this cluster with others. One invites; the other replaces the invitation by a token that
  * only the two know.
  */
-public final class PairingOperations {
+public record PairingOperations(
+        ControlAccess control,
+        KeyOperations keys,
+        PeerClient.Connector connector,
+        Optional<ApiSecurity> security) {
     private static final Duration INVITATION_LIFE = Duration.ofDays(1);
     private static final Pattern ADDRESS =
             Pattern.compile("([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}]):[1-9][0-9]{0,4}");
-
-    private final ControlAccess control;
-    private final KeyOperations keys;
-    private final PeerClient.Connector connector;
-    private final Optional<ApiSecurity> security;
-
-    public PairingOperations(
-            ControlAccess control,
-            KeyOperations keys,
-            PeerClient.Connector connector,
-            Optional<ApiSecurity> security) {
-        this.control = control;
-        this.keys = keys;
-        this.connector = connector;
-        this.security = security;
-    }
 
     public List<Schemas.MirrorPeer> list() {
         return control.current().mirrors().peers().values().stream()

@@ -28,7 +28,7 @@ public final class PeerClients implements AutoCloseable {
         this.keys = keys;
     }
 
-    /** Throws an {@link ControlException} unless the clusters are paired. */
+    /** Throws a {@link ControlException} unless the clusters are paired. */
     public static MirrorPeer.Link link(ControlState state, String peer) {
         return Optional.ofNullable(state.mirrors().peers().get(peer))
                 .flatMap(MirrorPeer::link)

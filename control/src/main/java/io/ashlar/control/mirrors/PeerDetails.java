@@ -5,9 +5,11 @@ import io.ashlar.api.Schemas.PeerSnapshot;
 import java.util.List;
 import java.util.UUID;
 
-/** What is too large for the report that a source sends each second. Calls may block. */
+/**
+ * The details that are too large for the report that a source sends each second. Calls may block.
+ */
 interface PeerDetails {
-    /** Of the source's newest point; fails if that is another one by now. */
+    /** The attributes of the source's newest point; fails if a newer point has replaced it. */
     List<PeerAttributes> attributes(UUID point);
 
     /** The users' snapshots of a volume, at least as recent as the digest. */

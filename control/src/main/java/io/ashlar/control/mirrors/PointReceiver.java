@@ -70,7 +70,8 @@ final class PointReceiver implements AutoCloseable {
     private int depth = 1;
 
     /**
-     * @param spread for how long it may take in order to disturb hosts less; zero for full speed
+     * @param spread the time over which to spread the transfer, to reduce its impact on hosts; zero
+     *     for full speed
      */
     PointReceiver(
             MirrorServices services,

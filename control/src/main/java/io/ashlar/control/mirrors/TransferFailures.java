@@ -35,7 +35,7 @@ final class TransferFailures {
     }
 
     /**
-     * Names what the following calls are about.
+     * Sets the work that the following calls refer to.
      *
      * @param work the stream of a point, the reference of a snapshot, or the key of a volume whose
      *     snapshots are aligned
@@ -62,7 +62,10 @@ final class TransferFailures {
         return work.equals(subject) && hasFailedFor(GRACE_NANOS);
     }
 
-    /** A new point discards the progress, so the operator first gets as long as that has taken. */
+    /**
+     * A new point discards the progress, so the operator first gets as much time as the transfer
+     * has taken.
+     */
     boolean wantsNewerPoint() {
         return hasFailedFor(Math.max(GRACE_NANOS, workedNanos));
     }
@@ -71,7 +74,7 @@ final class TransferFailures {
         return failingSinceNanos != null && clock.nanos() - failingSinceNanos >= nanos;
     }
 
-    /** Leaves this work out for a while, and all other snapshots until the point has arrived. */
+    /** Skips this work for a while, and all other snapshots until the point has arrived. */
     void skip(UUID work, UUID point, String error) {
         long pause = Math.max(RETRY_NANOS_MIN, RETRY_FACTOR * workedNanos);
         skipped.putLast(work, new Skip(clock.nanos() + pause, error));

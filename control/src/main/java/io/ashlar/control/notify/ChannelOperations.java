@@ -16,19 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** Requests about notification channels. */
-public final class ChannelOperations {
+public record ChannelOperations(ControlAccess control, KeyOperations keys, Courier courier) {
     /** Less than a client waits for the response. */
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(30);
-
-    private final ControlAccess control;
-    private final KeyOperations keys;
-    private final Courier courier;
-
-    public ChannelOperations(ControlAccess control, KeyOperations keys, Courier courier) {
-        this.control = control;
-        this.keys = keys;
-        this.courier = courier;
-    }
 
     public List<Schemas.Channel> list() {
         return control.current().administration().channels().values().stream()

@@ -154,7 +154,7 @@ public final class Courier {
             }
         }
 
-        /** Ends it, unless it has ended. The interrupt closes a virtual thread's socket. */
+        /** Cancels it if it is still running. The interrupt closes a virtual thread's socket. */
         Receipt abort() {
             String problem = "the server does not answer in time";
             receipt.complete(isSent ? Receipt.unconfirmed(problem) : Receipt.failed(problem));

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A channel's settings in clear, which are those of the request that set it. */
+/** A channel's decrypted settings, as given in the request that set it. */
 record Destination(Schemas.SetChannel settings) {
     private static final int RECIPIENTS_MAX = 32;
     private static final int BYTES_MAX = 24 << 10;

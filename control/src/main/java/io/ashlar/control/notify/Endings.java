@@ -10,8 +10,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Decides when a channel is told that conditions are resolved. Each must stay away for a time that
- * doubles whenever it returns, so that flapping gives few messages. Not thread-safe.
+ * Decides when a channel is told that conditions are resolved. Each must be absent for a time that
+ * doubles whenever it recurs, so that flapping gives few messages. Not thread-safe.
  */
 final class Endings {
 
@@ -24,7 +24,7 @@ final class Endings {
     private final Map<ClusterEvent, Long> absentSinceNanos = new HashMap<>();
     private long noneDueNanos;
 
-    /** Notes one round, and returns what is due. */
+    /** Processes one round, and returns the resolutions that are due. */
     List<ClusterEvent> due(Ledger ledger, Findings findings, long nowNanos, long nowMillis) {
         List<ClusterEvent> open = ledger.open();
         List<ClusterEvent> absent =

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The health conditions of one round, as they concern one channel. Sets hold keys.
+ * The health conditions of one round, as they concern one channel. The sets hold condition keys.
  *
  * @param wanted those that need attention, causes first
  * @param present all that were reported, muted ones too
@@ -49,7 +49,7 @@ record Findings(
                         .collect(Collectors.toSet()));
     }
 
-    /** A channel is not told of its own failure. */
+    /** A channel is not notified of its own failure. */
     Findings forChannel(String name) {
         return new Findings(
                 wanted.stream().filter(each -> !each.subject().equals("channel/" + name)).toList(),

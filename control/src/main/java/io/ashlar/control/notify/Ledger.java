@@ -17,14 +17,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a channel was told, as the control state keeps it in {@link NotificationChannel#announced}.
- * An entry's beginning is when its message was sent, and its end when "resolved" was sent.
+ * The notifications that were sent to a channel, as the control state keeps them in {@link
+ * NotificationChannel#announced}. An entry's beginning is when its message was sent, and its end
+ * when "resolved" was sent.
  *
  * <pre>
  * pending (no beginning) ─► open ─► closed (kept for a day, to detect flapping)
  * </pre>
  *
- * @param hasHistory false before format version 4: an older leader takes every entry for open
+ * @param hasHistory false before format version 4: an older leader treats every entry as open
  */
 record Ledger(List<ClusterEvent> entries, boolean hasHistory) {
     static final int HISTORY_FORMAT = 4;
@@ -55,7 +56,8 @@ record Ledger(List<ClusterEvent> entries, boolean hasHistory) {
     }
 
     /**
-     * How long a condition must stay away: it doubles for each time that it ended in the last day.
+     * How long a condition must be absent to count as resolved: it doubles for each time that it
+     * ended in the last day.
      */
     long quietMillis(ClusterEvent open, long nowMillis) {
         long recurrences =

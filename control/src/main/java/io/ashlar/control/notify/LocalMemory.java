@@ -142,8 +142,8 @@ final class LocalMemory {
     }
 
     /**
-     * Writes changes at once, and the mere passing of time only now and then. Another thread
-     * writes, because a disk that hangs must not stop the alarms.
+     * Writes changes at once, and timestamp updates only periodically. Another thread writes,
+     * because a disk that hangs must not stop the alarms.
      */
     void save(long nowNanos) throws InterruptedException {
         notices.keySet().retainAll(roster.channels().stream().map(Roster.Channel::name).toList());
@@ -174,7 +174,7 @@ final class LocalMemory {
         try {
             clock.get(task, WRITE_WAIT_NANOS);
         } catch (TimeoutException _) {
-            // It goes on in the background.
+            // The write continues in the background.
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause());
         }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One message. What exceeds its limits is left for the next.
+ * One message. Conditions beyond its limits are left for the next message.
  *
  * @param cluster the start of the cluster's id
  * @param raised the most severe first, and causes before their consequences

@@ -2,10 +2,11 @@ package io.ashlar.control.notify;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Condition;
+import io.ashlar.common.NodeId;
 import io.ashlar.control.checks.ClusterSurvey;
 import io.ashlar.control.cluster.ClusterOperations;
 import io.ashlar.control.core.ControlAccess;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalRaft;
 import io.ashlar.control.core.Peers;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.health.NotificationChannel;
@@ -33,7 +34,7 @@ public final class Notifier {
 
     private final ControlAccess control;
     private final ClusterOperations cluster;
-    private final LocalNode local;
+    private final NodeId self;
     private final Courier courier;
     private final LocalMemory memory;
     private final QuorumWatch quorum;
@@ -57,15 +58,16 @@ public final class Notifier {
     public Notifier(
             ControlAccess control,
             ClusterOperations cluster,
-            LocalNode local,
+            NodeId self,
+            LocalRaft raft,
             Peers peers,
             Courier courier) {
         this.control = control;
         this.cluster = cluster;
-        this.local = local;
+        this.self = self;
         this.courier = courier;
         memory = new LocalMemory(control.env().clock());
-        quorum = new QuorumWatch(control, local, peers, memory);
+        quorum = new QuorumWatch(control, self, raft, peers, memory);
     }
 
     /** Reads the file that this node keeps from now on. Call it before the first round. */
@@ -91,7 +93,7 @@ public final class Notifier {
         try {
             updateRoster(isInTouch);
             memory.save(nowNanos);
-            if (!lines.isEmpty() && !memory.roster.isWitness(local.self().node())) {
+            if (!lines.isEmpty() && !memory.roster.isWitness(self)) {
                 notifyChannels(isInTouch, nowNanos);
             }
         } finally {
@@ -99,7 +101,9 @@ public final class Notifier {
         }
     }
 
-    /** A view is older than the file while the log is replayed, and for good after a recovery. */
+    /**
+     * A view is older than the file while the log is replayed, and permanently after a recovery.
+     */
     private void updateRoster(boolean isInTouch) {
         ControlState state = control.newest();
         if (state.isFounded() && state.index() >= memory.roster.index()) {
@@ -180,7 +184,9 @@ public final class Notifier {
         }
     }
 
-    /** What is due is recorded first, so that a new leader sends it even if it has ended. */
+    /**
+     * Due conditions are recorded first, so that a new leader sends them even if they have ended.
+     */
     private void offer(
             NotificationChannel channel,
             Line line,

@@ -43,7 +43,7 @@ final class Onsets {
     /** When each warning was last explained by an outage that the channel knows of. */
     private final Map<String, Long> explainedNanos = new HashMap<>();
 
-    /** What is to be sent even if it ends first. */
+    /** Conditions that must be sent even if they end first. */
     private final Map<String, ClusterEvent> pending = new LinkedHashMap<>();
 
     private long pendingSinceNanos;
@@ -52,7 +52,7 @@ final class Onsets {
         return pending.values();
     }
 
-    /** Notes one round, and returns what is due, causes first. */
+    /** Processes one round, and returns the conditions that are due, causes first. */
     List<Condition> due(Ledger ledger, Findings findings, long nowNanos, long nowMillis) {
         Set<String> open =
                 ledger.open().stream().map(ClusterEvent::key).collect(Collectors.toSet());
@@ -139,8 +139,8 @@ final class Onsets {
     }
 
     /**
-     * Such a warning causes no message, and goes with the next. Redundancy that is lost long after
-     * an outage began, or down to the last replica, is news.
+     * Such a warning triggers no message, and is included in the next one. Redundancy that is lost
+     * long after an outage began, or down to the last replica, is reported separately.
      *
      * @param recent the open conditions that were sent in the last minutes
      */
@@ -176,7 +176,7 @@ final class Onsets {
                 || condition.severity().equals(Severity.CRITICAL.name());
     }
 
-    /** Adds what has ended before it could be sent: first, unless it is less severe. */
+    /** Adds conditions that ended before they could be sent: first, unless it is less severe. */
     private List<Condition> withEnded(List<Condition> present) {
         Set<String> keys = present.stream().map(Causes::key).collect(Collectors.toSet());
         List<Condition> ended =

@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One channel's attempts to send: one at a time, and repeated at a suitable pace. Not thread-safe.
- */
+/** One channel's attempts to send: one at a time, and retried with back-off. Not thread-safe. */
 final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -59,7 +57,7 @@ final class Outbox {
     private long deferredNanos;
     private boolean isCaughtUp;
 
-    /** The problem of the last message, if deferred recipients were all of it. */
+    /** The error of the last message, if it was only about deferred recipients. */
     private String deferral = "";
 
     Outbox(Courier courier) {

@@ -8,7 +8,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.control.checks.HealthCode;
 import io.ashlar.control.checks.Subjects;
 import io.ashlar.control.core.ControlAccess;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalRaft;
 import io.ashlar.control.core.Peers;
 import io.ashlar.control.health.EventRecorder;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -27,9 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Reports a lost quorum, which no leader can. The server with the lowest id that answers sends the
- * message, and the others do in turn if it has not. They copy its record, and add it to the control
- * state when there is a leader again, which then resolves it. Not thread-safe.
+ * Reports a lost quorum, since there is no leader to do so. The server with the lowest id that
+ * answers sends the message, and the others do in turn if it has not. They copy its record, and add
+ * it to the control state when there is a leader again, which then resolves it. Not thread-safe.
  */
 final class QuorumWatch {
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(90);
@@ -44,7 +44,8 @@ final class QuorumWatch {
     private static final long INQUIRY_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private final ControlAccess control;
-    private final LocalNode local;
+    private final NodeId self;
+    private final LocalRaft raft;
     private final Peers peers;
     private final LocalMemory memory;
     private Sighting loss = new Sighting();
@@ -66,18 +67,20 @@ final class QuorumWatch {
         }
     }
 
-    QuorumWatch(ControlAccess control, LocalNode local, Peers peers, LocalMemory memory) {
+    QuorumWatch(
+            ControlAccess control, NodeId self, LocalRaft raft, Peers peers, LocalMemory memory) {
         this.control = control;
-        this.local = local;
+        this.self = self;
+        this.raft = raft;
         this.peers = peers;
         this.memory = memory;
     }
 
     /**
-     * Notes a round without a leader. Returns the condition if it is this node's turn to send it.
+     * Processes a round without a leader. Returns the condition if it is this node's turn to send
+     * it.
      */
     Optional<Condition> observe(long nowNanos) {
-        NodeId self = local.self().node();
         List<NodeRecord> others = memory.roster.others(self);
         Map<NodeId, Schemas.Local> answers = peers.ask(others);
         if (answers.values().stream().anyMatch(Schemas.Local::inTouch)) {
@@ -147,7 +150,7 @@ final class QuorumWatch {
     }
 
     /**
-     * Notes a round with a leader, and adds the records to the control state. Each is dropped a
+     * Processes a round with a leader, and adds the records to the control state. Each is dropped a
      * round later, because the leader may overwrite the channel's entries at the same moment.
      */
     void handOver(long nowNanos) {
@@ -182,11 +185,10 @@ final class QuorumWatch {
         if (nowNanos - memory.interruptedNanos() > TimeUnit.MILLISECONDS.toNanos(INQUIRY_MILLIS)) {
             return Optional.empty();
         }
-        NodeId self = local.self().node();
         Map<NodeId, QuorumReport> reports =
                 new TreeMap<>(peers.get(memory.roster.others(self), QuorumReport.class));
         reports.put(self, memory.report());
-        Set<NodeId> voters = local.voters();
+        Set<NodeId> voters = raft.voters();
         List<LocalMemory.Gap> gaps =
                 voters.stream()
                         .map(reports::get)

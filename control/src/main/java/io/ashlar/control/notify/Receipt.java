@@ -7,9 +7,9 @@ import java.util.List;
 /**
  * The result of an attempt to send.
  *
- * @param problem in words and without secrets; empty if everybody got the message
+ * @param problem the error message, without secrets; empty if everybody got the message
  * @param deferred the recipients of e-mail that the server has asked to try later
- * @param isAnyRejected whether it has refused a recipient for good
+ * @param isAnyRejected whether it has refused a recipient permanently
  */
 record Receipt(Status status, String problem, List<String> deferred, boolean isAnyRejected) {
     static final Receipt DELIVERED = new Receipt(Status.DELIVERED, "", List.of(), false);

@@ -12,12 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Requests about projects. A project's token sees only its own. */
-public final class ProjectOperations {
-    private final ControlAccess control;
-
-    public ProjectOperations(ControlAccess control) {
-        this.control = control;
-    }
+public record ProjectOperations(ControlAccess control) {
 
     public List<Schemas.Project> list() {
         control.current();

@@ -23,15 +23,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From what a volume could be recovered. Being in a policy or a mirror is not enough: a time is
- * given only if that backup or point has the volume. Needs no leader.
+ * The snapshots, backups and mirrors from which a volume could be recovered. Being in a policy or a
+ * mirror is not enough: a time is given only if that backup or point has the volume. Needs no
+ * leader.
  */
-public final class ProtectionOperations {
-    private final ControlAccess control;
-
-    public ProtectionOperations(ControlAccess control) {
-        this.control = control;
-    }
+public record ProtectionOperations(ControlAccess control) {
 
     public Schemas.Protection of(String name) {
         ControlState visible = control.newestKnown();

@@ -21,7 +21,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Requests that clone a snapshot, or a volume as it is now. */
-public final class CloneOperations {
+public record CloneOperations(ControlAccess control, VolumeOperations volumes, Barriers barriers) {
     /**
      * @param layer the snapshot's, or 0 for the volume itself
      * @param origin the snapshot's id, or the volume's identity
@@ -34,16 +34,6 @@ public final class CloneOperations {
      * @param bytes 0 for the source's size
      */
     private record Wanted(String name, long bytes, AnyHostLun lun, Labels labels) {}
-
-    private final ControlAccess control;
-    private final VolumeOperations volumes;
-    private final Barriers barriers;
-
-    public CloneOperations(ControlAccess control, VolumeOperations volumes, Barriers barriers) {
-        this.control = control;
-        this.volumes = volumes;
-        this.barriers = barriers;
-    }
 
     /** Clones the volume as it is now. */
     public Creation.Result<Schemas.Volume> clone(String volume, Schemas.CloneVolume request) {

@@ -13,7 +13,7 @@ import io.ashlar.control.core.Barriers;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.ImportWriter;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.volumes.VolumeOperations;
 import io.ashlar.metadata.state.ControlState;
@@ -55,13 +55,13 @@ public final class ImportOperations {
 
     public ImportOperations(
             ControlAccess control,
-            LocalNode local,
+            ImportWriter writer,
             VolumeOperations volumes,
             Barriers barriers,
             SnapshotContents contents,
             TransferThrottle throttle) {
         this.control = control;
-        this.writes = new ImportWrites(local, control.env().clock());
+        this.writes = new ImportWrites(writer, control.env().clock());
         this.volumes = volumes;
         this.barriers = barriers;
         this.contents = contents;
@@ -113,19 +113,13 @@ public final class ImportOperations {
                         "name another volume, or delete that one first");
             }
             volumes.create(
-                    new Schemas.CreateVolume(
-                            name,
-                            null,
-                            bytes,
-                            request.pool(),
-                            null,
-                            request.logicalBlockBytes(),
-                            null,
-                            null,
-                            request.encrypted(),
-                            null,
-                            null,
-                            null));
+                    Schemas.CreateVolume.builder()
+                            .name(name)
+                            .bytes(bytes)
+                            .pool(request.pool())
+                            .logicalBlockBytes(request.logicalBlockBytes())
+                            .encrypted(request.encrypted())
+                            .build());
         } else {
             VolumeRecord copy = Lookup.volume(state, name);
             checkEncrypted(copy, request);

@@ -15,12 +15,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /** Requests about snapshot schedules. */
-public final class ScheduleOperations {
-    private final ControlAccess control;
-
-    public ScheduleOperations(ControlAccess control) {
-        this.control = control;
-    }
+public record ScheduleOperations(ControlAccess control) {
 
     public List<Schemas.Schedule> list() {
         ControlState state = control.current();

@@ -28,7 +28,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Requests about snapshots. */
-public final class SnapshotOperations {
+public record SnapshotOperations(ControlAccess control, Barriers barriers) {
     static final String SAFETY_PREFIX = "before-rollback-";
     private static final DateTimeFormatter SAFETY_NAME =
             DateTimeFormatter.ofPattern("'" + SAFETY_PREFIX + "'yyyyMMdd-HHmmss.SSS", Locale.ROOT)
@@ -39,14 +39,6 @@ public final class SnapshotOperations {
         Schemas.Snapshot view() {
             return SnapshotOperations.view(state, volume, snapshot);
         }
-    }
-
-    private final ControlAccess control;
-    private final Barriers barriers;
-
-    public SnapshotOperations(ControlAccess control, Barriers barriers) {
-        this.control = control;
-        this.barriers = barriers;
     }
 
     /** All snapshots, by volume and age, or those of one volume. */

@@ -145,27 +145,10 @@ public final class ClusterViews {
     }
 
     private static Schemas.Device unknown(NodeRecord node, DeviceId id) {
-        return new Schemas.Device(
-                id.value(),
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                null,
-                LayoutViews.classOf(node, id),
-                null,
-                null,
-                null,
-                null,
-                null);
+        return Schemas.Device.builder()
+                .id(id.value())
+                .deviceClass(LayoutViews.classOf(node, id))
+                .build();
     }
 
     public List<Schemas.Pool> pools() {

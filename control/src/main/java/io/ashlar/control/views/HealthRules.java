@@ -110,7 +110,8 @@ public final class HealthRules {
     }
 
     /**
-     * The fragments that a promise may rely on. Before format version 4 nothing verifies them.
+     * The fragments that count towards guaranteed redundancy. Before format version 4 nothing
+     * verifies them.
      *
      * @param stopped nodes that count as down
      */

@@ -11,17 +11,8 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
 
 /** Raises a volume's durability from replicated to sync (ADR 19). */
-public final class DurabilityOperations {
-    private final ControlAccess control;
-    private final VolumeOperations volumes;
-    private final Barriers barriers;
-
-    public DurabilityOperations(
-            ControlAccess control, VolumeOperations volumes, Barriers barriers) {
-        this.control = control;
-        this.volumes = volumes;
-        this.barriers = barriers;
-    }
+public record DurabilityOperations(
+        ControlAccess control, VolumeOperations volumes, Barriers barriers) {
 
     /** Works online. On return, all acknowledged writes are on stable storage. */
     public Schemas.Volume set(String name, Schemas.VolumeSettings wanted) {

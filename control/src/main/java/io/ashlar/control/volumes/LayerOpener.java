@@ -48,7 +48,7 @@ public final class LayerOpener {
     private record Contents(
             long accessEpoch, long writes, List<LayerSpan> below, boolean hasBase) {}
 
-    /** What is known of an owned volume. */
+    /** The tracked state of an owned volume. */
     private static final class Owned {
         long layer;
 

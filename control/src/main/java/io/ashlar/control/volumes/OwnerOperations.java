@@ -1,46 +1,38 @@
 package io.ashlar.control.volumes;
 
 import io.ashlar.api.Schemas;
+import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.Scheduler;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Peers;
+import io.ashlar.control.core.Waits;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.FenceCertificate;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.MoveResult.Code;
+import io.ashlar.volume.VolumeMoves;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Requests that move volumes between owners, and that report fence certificates. */
-public final class OwnerOperations {
+public record OwnerOperations(
+        ControlAccess control, NodeId self, Clock clock, VolumeMoves moves, Peers peers) {
     /** Longer than the move's own timeouts. */
     private static final int MOVE_SECONDS = 30;
 
     private static final double NANOS_PER_MILLI = 1e6;
-
-    private final ControlAccess control;
-    private final LocalNode local;
-    private final Peers peers;
-
-    public OwnerOperations(ControlAccess control, LocalNode local, Peers peers) {
-        this.control = control;
-        this.local = local;
-        this.peers = peers;
-    }
 
     // ---- moves
 
@@ -57,41 +49,48 @@ public final class OwnerOperations {
                     "a move has no dry run", "leave out 'dryRun'; hosts notice no move");
         }
         var done = new CompletableFuture<MoveResult>();
-        local.moves().move(volume.id(), new NodeId(node), Runnable::run, done::complete);
-        MoveResult result = await(done);
+        moves.move(volume.id(), new NodeId(node), Runnable::run, done::complete);
+        MoveResult result =
+                Waits.result(Scheduler.SYSTEM, done, Duration.ofSeconds(MOVE_SECONDS))
+                        .orElseThrow(() -> unknown(name));
+        if (result.code() != Code.MOVED) {
+            throw refusal(name, node, result);
+        }
+        return new Schemas.Moved(name, volume.owner().node().value(), node, result.accessEpoch());
+    }
+
+    private static ControlException refusal(String name, int node, MoveResult result) {
         return switch (result.code()) {
-            case MOVED ->
-                    new Schemas.Moved(
-                            name, volume.owner().node().value(), node, result.accessEpoch());
+            case MOVED -> throw new IllegalArgumentException("it has moved");
             case ALREADY_OWNER ->
-                    throw ControlException.conflict(
+                    ControlException.conflict(
                             "already_owner",
                             "node " + node + " owns volume " + name + " already",
                             "there is nothing to do");
             case IN_PROGRESS ->
-                    throw ControlException.conflict(
+                    ControlException.conflict(
                             "move_in_progress",
                             "another move of volume " + name + " is under way",
                             "wait for it to finish; it takes at most a second");
             case NO_SUCH_VOLUME ->
-                    throw ControlException.notFound(
+                    ControlException.notFound(
                             "volume " + name + " was deleted meanwhile", "there is nothing to do");
             case NO_SUCH_NODE ->
-                    throw ControlException.notFound(
+                    ControlException.notFound(
                             "there is no node '" + node + "'",
                             "list the nodes with 'ashlar node list'");
             case NOT_ACTIVE ->
-                    throw ControlException.conflict(
+                    ControlException.conflict(
                             "not_active",
                             "node " + node + " takes no volumes: it is cordoned or being drained",
                             "uncordon it, or choose another node");
             case SILENT ->
-                    throw ControlException.conflict(
+                    ControlException.conflict(
                             "node_silent",
                             "the owner of volume " + name + " has no contact with node " + node,
                             "start that node, or choose another");
             case NOT_READY ->
-                    throw ControlException.conflict(
+                    ControlException.conflict(
                             "not_ready",
                             "node "
                                     + node
@@ -101,7 +100,7 @@ public final class OwnerOperations {
                                     + "; its owner is unchanged",
                             "check that the nodes can reach each other, and try again");
             case NOT_DRAINED ->
-                    throw ControlException.conflict(
+                    ControlException.conflict(
                             "not_drained",
                             "volume "
                                     + name
@@ -111,21 +110,21 @@ public final class OwnerOperations {
                             "see with 'ashlar status' whether placement groups are unavailable,"
                                     + " and try again");
             case REJECTED ->
-                    throw ControlException.conflict(
+                    ControlException.conflict(
                             "rejected",
                             "the control plane refused the move" + detail(result),
                             "look at 'ashlar volume show " + name + "', and try again");
             case GIVEN_UP ->
-                    throw ControlException.conflict(
+                    ControlException.conflict(
                             "given_up",
                             "the move timed out and was abandoned; the owner is unchanged",
                             "check with 'ashlar status' that there is a leader, and try again");
             case OVERTAKEN ->
-                    throw ControlException.conflict(
+                    ControlException.conflict(
                             "overtaken",
                             "volume " + name + " changed its owner during the request",
                             "look at 'ashlar volume show " + name + "', and try again if needed");
-            case NOT_SERVING, UNKNOWN -> throw unknown(name);
+            case NOT_SERVING, UNKNOWN -> unknown(name);
         };
     }
 
@@ -137,19 +136,6 @@ public final class OwnerOperations {
         return ControlException.unknownOutcome(
                 "no outcome was reported in time for the move of volume " + name,
                 "look at 'ashlar volume show " + name + "' before you try again");
-    }
-
-    private static MoveResult await(CompletableFuture<MoveResult> done) {
-        try {
-            return done.get(MOVE_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return new MoveResult(Code.UNKNOWN, 0, "");
-        } catch (TimeoutException e) {
-            return new MoveResult(Code.UNKNOWN, 0, "");
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        }
     }
 
     // ---- fence certificates
@@ -185,9 +171,7 @@ public final class OwnerOperations {
     }
 
     private Map<NodeId, Schemas.FenceProof> ask(ControlState state, VolumeId volume) {
-        NodeId self = local.self().node();
-        List<NodeRecord> others =
-                state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
+        List<NodeRecord> others = Peers.others(state.nodes().values(), self);
         Map<NodeId, Schemas.FenceProof> answers = new TreeMap<>(peers.fenceProofs(others, volume));
         answers.put(self, localProof(volume));
         return answers;
@@ -206,7 +190,7 @@ public final class OwnerOperations {
     private Schemas.FenceProof localProof(VolumeId volume) {
         List<Schemas.OwnerChange> changes = new ArrayList<>();
         List<Schemas.IngressSwitch> switches = new ArrayList<>();
-        for (FenceCertificate certificate : local.moves().certificates(volume)) {
+        for (FenceCertificate certificate : moves.certificates(volume)) {
             switch (certificate) {
                 case FenceCertificate.OwnerChange change -> changes.add(view(change));
                 case FenceCertificate.IngressSwitch change -> switches.add(view(change));
@@ -214,8 +198,8 @@ public final class OwnerOperations {
         }
         return new Schemas.FenceProof(
                 Long.toString(volume.value()),
-                List.of(local.self().node().value()),
-                local.moves().counters().refusedByVolume().getOrDefault(volume, 0L),
+                List.of(self.value()),
+                moves.counters().refusedByVolume().getOrDefault(volume, 0L),
                 changes,
                 switches);
     }
@@ -268,7 +252,7 @@ public final class OwnerOperations {
 
     /** Converts a certificate's monotonic timestamp to wall clock time. */
     private String time(long nanos) {
-        long agoMillis = (local.clockNanos() - nanos) / 1_000_000;
+        long agoMillis = (clock.nanos() - nanos) / 1_000_000;
         return control.env().now().minusMillis(agoMillis).toString();
     }
 }

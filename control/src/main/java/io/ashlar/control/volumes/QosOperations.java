@@ -15,12 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The QoS limits, priorities and latency targets of volumes and pools. */
-public final class QosOperations {
-    private final ControlAccess control;
-
-    public QosOperations(ControlAccess control) {
-        this.control = control;
-    }
+public record QosOperations(ControlAccess control) {
 
     /** Sets a volume's limits; an omitted one is unlimited. */
     public Schemas.Qos limitVolume(String name, Schemas.Qos wanted) {
@@ -78,9 +73,7 @@ public final class QosOperations {
         }
         String problem = limits.problem();
         if (problem != null) {
-            int semicolon = problem.lastIndexOf("; ");
-            throw ControlException.invalid(
-                    problem.substring(0, semicolon), problem.substring(semicolon + 2));
+            throw ControlException.invalid(problem);
         }
         return limits;
     }

@@ -8,7 +8,7 @@ import io.ashlar.control.core.Barriers;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalKeys;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
@@ -22,6 +22,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,29 +32,15 @@ import org.jspecify.annotations.Nullable;
  * It is not a step of the request, so a rejected request has changed nothing and its retry is
  * evaluated again.
  */
-public final class ResizeOperations {
+public record ResizeOperations(
+        ControlAccess control,
+        Supplier<LocalKeys> localKeys,
+        VolumeOperations volumes,
+        Barriers barriers,
+        SnapshotContents contents) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss.SSS", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
-
-    private final ControlAccess control;
-    private final LocalNode local;
-    private final VolumeOperations volumes;
-    private final Barriers barriers;
-    private final SnapshotContents contents;
-
-    public ResizeOperations(
-            ControlAccess control,
-            LocalNode local,
-            VolumeOperations volumes,
-            Barriers barriers,
-            SnapshotContents contents) {
-        this.control = control;
-        this.local = local;
-        this.volumes = volumes;
-        this.barriers = barriers;
-        this.contents = contents;
-    }
 
     /** Resizes a volume; shrinking must be requested explicitly. */
     public Schemas.Volume resize(
@@ -105,7 +92,7 @@ public final class ResizeOperations {
         String time = TIME.format(Instant.ofEpochMilli(millis));
         CopyPointKey key =
                 CopyPointKey.of(
-                        local.keys().keys(),
+                        localKeys.get().keys(),
                         volume.id(),
                         Secret.of(control.env().nonces().next(CopyPointRecord.KEY_BYTES)));
         ControlState before =

@@ -17,16 +17,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Requests about volumes that were deleted and can still be restored. */
-public final class TrashOperations {
+public record TrashOperations(ControlAccess control, VolumeOperations volumes) {
     private static final String ID = Lookup.ID;
-
-    private final ControlAccess control;
-    private final VolumeOperations volumes;
-
-    public TrashOperations(ControlAccess control, VolumeOperations volumes) {
-        this.control = control;
-        this.volumes = volumes;
-    }
 
     public List<Schemas.TrashedVolume> list() {
         ControlState state = control.current();

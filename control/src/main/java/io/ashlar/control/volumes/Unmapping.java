@@ -4,12 +4,13 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
+import io.ashlar.volume.HostFencing;
+import io.ashlar.volume.VolumeSnapshots;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -28,21 +29,13 @@ import org.slf4j.LoggerFactory;
  * Makes the changes by which hosts lose access to volumes, and returns only when those hosts are
  * fenced (docs/protocol.md, "Mappings"). Blocks the calling thread.
  */
-public final class Unmapping {
+public record Unmapping(ControlAccess control, VolumeSnapshots snapshots, HostFencing fencing) {
     private static final Logger LOG = LoggerFactory.getLogger(Unmapping.class);
 
     /** Long enough to replace an owner that has lost contact with the Raft leader. */
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private static final int NAMED_VOLUMES_MAX = 5;
-
-    private final ControlAccess control;
-    private final LocalNode local;
-
-    public Unmapping(ControlAccess control, LocalNode local) {
-        this.control = control;
-        this.local = local;
-    }
 
     public void submit(Command command, VolumeId volume) {
         submit(command, _ -> List.of(volume));
@@ -93,15 +86,14 @@ public final class Unmapping {
         }
         try {
             control.submittedPlain(done ->
-                    local.snapshots()
-                            .change(
-                                    List.of(id),
-                                    epochs ->
-                                            new HostCommand.KeepMappings(
-                                                    new VolumeCommand.DeleteVolume(
-                                                            id, epochs.getOrDefault(id, 0L))),
-                                    Runnable::run,
-                                    done));
+                    snapshots.change(
+                            List.of(id),
+                            epochs ->
+                                    new HostCommand.KeepMappings(
+                                            new VolumeCommand.DeleteVolume(
+                                                    id, epochs.getOrDefault(id, 0L))),
+                            Runnable::run,
+                            done));
         } catch (ControlException e) {
             if (!e.is(ControlException.Kind.NOT_FOUND)
                     && !e.failure().code().equals("in_use")) { // neither deleted nor mapped again
@@ -124,7 +116,7 @@ public final class Unmapping {
         Map<VolumeId, CompletableFuture<Boolean>> results = new TreeMap<>();
         for (VolumeId volume : volumes) {
             var result = new CompletableFuture<Boolean>();
-            local.fencing().fenceUnmapped(volume, TIMEOUT, Runnable::run, result::complete);
+            fencing.fenceUnmapped(volume, TIMEOUT, Runnable::run, result::complete);
             // The event loop that runs the other timeout may be stalled.
             results.put(
                     volume,
@@ -168,14 +160,11 @@ public final class Unmapping {
         VolumeId id = volume.id();
         try {
             control.submitted((asked, done) ->
-                    local.snapshots()
-                            .change(
-                                    List.of(id),
-                                    epochs ->
-                                            asked.apply(
-                                                    command.apply(id, epochs.getOrDefault(id, 0L))),
-                                    Runnable::run,
-                                    done));
+                    snapshots.change(
+                            List.of(id),
+                            epochs -> asked.apply(command.apply(id, epochs.getOrDefault(id, 0L))),
+                            Runnable::run,
+                            done));
             return true;
         } catch (ControlException e) {
             if (!e.failure().code().equals("stale")) {

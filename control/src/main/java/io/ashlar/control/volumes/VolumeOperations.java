@@ -34,31 +34,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Requests about volumes. */
-public final class VolumeOperations {
+public record VolumeOperations(
+        ControlAccess control,
+        ClusterOperations cluster,
+        OwnerOperations fences,
+        KeyOperations keys,
+        Unmapping unmapping) {
 
     private static final String POOL_DEFAULT = "default";
     private static final String SYNC = "sync";
 
     private static final int ATTEMPTS = 3;
-
-    private final ControlAccess control;
-    private final ClusterOperations cluster;
-    private final OwnerOperations fences;
-    private final KeyOperations keys;
-    private final Unmapping unmapping;
-
-    public VolumeOperations(
-            ControlAccess control,
-            ClusterOperations cluster,
-            OwnerOperations fences,
-            KeyOperations keys,
-            Unmapping unmapping) {
-        this.control = control;
-        this.cluster = cluster;
-        this.fences = fences;
-        this.keys = keys;
-        this.unmapping = unmapping;
-    }
 
     /** All volumes, or those with the requested labels. */
     public List<Schemas.Volume> list(@Nullable String labels) {
@@ -204,8 +190,8 @@ public final class VolumeOperations {
     }
 
     /**
-     * Picks the node with the fewest volumes, preferring healthy nodes, and then those beside the
-     * pool's primaries.
+     * Picks the node with the fewest volumes, preferring healthy nodes, and then those in the site
+     * of the pool's primaries.
      */
     public ProcessId owner(ControlState state, int pool) {
         String home = Topology.homeOf(state.pools().get(pool));

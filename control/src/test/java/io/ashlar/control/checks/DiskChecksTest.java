@@ -23,9 +23,9 @@ class DiskChecksTest {
             devices.add(
                     JsonMapper.shared().readValue(json.replace('\'', '"'), Schemas.Device.class));
         }
-        List<Condition> raised = new ArrayList<>();
-        DiskChecks.check(2, devices, Duration.ofDays(1).toMillis(), raised::add);
-        return raised;
+        var raised = new HealthChecks.Raised();
+        DiskChecks.check(2, devices, Duration.ofDays(1).toMillis(), raised);
+        return raised.all();
     }
 
     private static String failing(String name, String serial, String more) {

@@ -18,7 +18,7 @@ public final class Contract {
 
     /** Extensions that only the code generator needs. */
     private static final List<String> FOR_THE_BUILD =
-            List.of("x-ashlar-handler", "x-ashlar-common");
+            List.of("x-ashlar-handler", "x-ashlar-common", "x-ashlar-builder");
 
     private Contract() {}
 

@@ -95,7 +95,7 @@ final class Export {
         }
     }
 
-    /** Who counts for the limit on connections. */
+    /** The project or token that the connection limit applies to. */
     String tenant() {
         return caller.project().isEmpty()
                 ? "token " + caller.token()

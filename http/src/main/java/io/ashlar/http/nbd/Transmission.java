@@ -152,8 +152,8 @@ final class Transmission {
                     Math.ceilDiv(skipped + length, Sizes.BLOCK_BYTES) * Sizes.BLOCK_BYTES);
         } catch (NbdException e) {
             if (!isStructured && at > request.offset) {
-                // A simple reply has already reported success, so only a disconnect can take that
-                // back.
+                // A simple reply has already reported success, so an error can be signalled only by
+                // disconnecting.
                 throw new IOException(e.getMessage(), e);
             }
             throw e;

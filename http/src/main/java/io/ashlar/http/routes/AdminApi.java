@@ -2,10 +2,12 @@ package io.ashlar.http.routes;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.backup.store.StorageException;
+import io.ashlar.control.LocalNode;
 import io.ashlar.control.Operations;
 import io.ashlar.control.access.Authenticator;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
+import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.http.client.NodeClient;
@@ -52,11 +54,18 @@ public final class AdminApi {
     public AdminApi(
             Operations operations, NodeClient nodes, ObjIntConsumer<BundleWriter> diagnostics) {
         this.operations = operations;
-        changes = new Changes(operations.control, operations.local);
+        ControlAccess control = operations.control;
+        LocalNode local = operations.local;
+        var requests = new ChangeRequests(local.id(), control.env().wallClock(), local.clock());
+        changes = new Changes(control, requests);
         var bundles =
                 new SupportBundles(
-                        operations.control, operations.local, nodes, diagnostics, this::handle);
-        routes = Routes.of(operations, new Handlers(operations, nodes, bundles));
+                        control, local.id(), local.metrics(), nodes, diagnostics, this::handle);
+        routes =
+                Routes.of(
+                        operations,
+                        new Handlers(
+                                operations, nodes, bundles, new AuditEvents(control, requests)));
     }
 
     /** Whether the route bypasses {@link Changes}. */
@@ -88,14 +97,15 @@ public final class AdminApi {
                 .findFirst();
     }
 
-    /** Throws an {@link ControlException} if the caller may not use the route. Needs no body. */
+    /** Throws a {@link ControlException} if the caller may not use the route. Needs no body. */
     public void authorize(Caller caller, String method, String path) {
         route(method, path).ifPresent(route -> authorize(caller, route));
     }
 
     private void authorize(Caller caller, Route route) {
-        if (operations.authenticator.isPresent() || caller.grant() instanceof Caller.OfPeer) {
-            operations.authenticator.ifPresent(secure -> secure.checkNotRevoked(caller));
+        if (operations.access.authenticator.isPresent()
+                || caller.grant() instanceof Caller.OfPeer) {
+            operations.access.authenticator.ifPresent(secure -> secure.checkNotRevoked(caller));
             caller.checkAllowed(route.role());
             if (!caller.project().isEmpty() && !route.admitsProjects()) {
                 throw ControlException.forbidden(
@@ -120,12 +130,14 @@ public final class AdminApi {
         return operations.security;
     }
 
-    /** Identifies the caller; throws an {@link ControlException} if authentication fails. */
+    /** Identifies the caller; throws a {@link ControlException} if authentication fails. */
     public Caller authenticate(Authenticator.Presented request) {
         return operations
+                .access
                 .peerAuthenticator
                 .authenticate(request)
-                .or(() -> operations.authenticator.map(secure -> secure.authenticate(request)))
+                .or(() ->
+                        operations.access.authenticator.map(secure -> secure.authenticate(request)))
                 .orElseGet(() -> new Caller(request.origin(), request.user()));
     }
 

@@ -3,7 +3,6 @@ package io.ashlar.http.routes;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
@@ -23,11 +22,11 @@ public final class AuditEvents {
     private static final Logger LOG = LoggerFactory.getLogger("io.ashlar.audit");
 
     private final ControlAccess control;
-    private final LocalNode local;
+    private final ChangeRequests requests;
 
-    AuditEvents(ControlAccess control, LocalNode local) {
+    AuditEvents(ControlAccess control, ChangeRequests requests) {
         this.control = control;
-        this.local = local;
+        this.requests = requests;
     }
 
     /**
@@ -62,10 +61,8 @@ public final class AuditEvents {
 
     private ChangeRequest describe(ApiRequest request, Map<String, String> detail) {
         byte[] body = Json.MAPPER.writeValueAsBytes(new TreeMap<>(detail));
-        return ChangeRequests.of(
+        return requests.of(
                 new ApiRequest(
-                        request.method(), request.path(), Map.of(), body, request.caller(), ""),
-                control,
-                local);
+                        request.method(), request.path(), Map.of(), body, request.caller(), ""));
     }
 }

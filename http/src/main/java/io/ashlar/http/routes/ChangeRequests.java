@@ -1,9 +1,10 @@
 package io.ashlar.http.routes;
 
+import io.ashlar.common.Clock;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.WallClock;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ChangeRequest;
-import io.ashlar.control.core.ControlAccess;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.Json;
 import io.ashlar.metadata.access.AdminRequest;
@@ -20,18 +21,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Describes requests for the audit log and for the detection of retries. */
-final class ChangeRequests {
-    private ChangeRequests() {}
+record ChangeRequests(NodeId self, WallClock wallClock, Clock clock) {
 
-    static ChangeRequest of(ApiRequest request, ControlAccess control, LocalNode local) {
+    ChangeRequest of(ApiRequest request) {
         Caller caller = request.caller();
         return new ChangeRequest(
                 new AdminRequest(
                         request.key(),
                         0,
                         digest(request),
-                        local.self().node(),
-                        control.env().millis(),
+                        self,
+                        wallClock.millis(),
                         ChangeRequest.printable(caller.address(), Limits.ADDRESS_MAX),
                         ChangeRequest.printable(caller.user(), Limits.NAME_MAX),
                         ChangeRequest.printable(
@@ -40,7 +40,7 @@ final class ChangeRequests {
                         ChangeRequest.printable(caller.token(), Limits.NAME_MAX)),
                 caller,
                 request.flag("dryRun"),
-                local::clockNanos);
+                clock::nanos);
     }
 
     /**

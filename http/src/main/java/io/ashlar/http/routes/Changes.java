@@ -3,7 +3,6 @@ package io.ashlar.http.routes;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.metadata.access.AccessCommand;
@@ -31,20 +30,12 @@ import org.slf4j.LoggerFactory;
  * node dies between the change and the response, the retry finds the change and builds the response
  * from the current state.
  */
-final class Changes {
+record Changes(ControlAccess control, ChangeRequests requests) {
     private static final Logger LOG = LoggerFactory.getLogger(Changes.class);
-
-    private final ControlAccess control;
-    private final LocalNode local;
-
-    Changes(ControlAccess control, LocalNode local) {
-        this.control = control;
-        this.local = local;
-    }
 
     ApiResponse handle(ApiRequest received, Supplier<ApiResponse> handler) {
         ApiRequest request = withOwnKey(received, control.newest());
-        var change = ChangeRequests.of(request, control, local);
+        var change = requests.of(request);
         if (change.isDryRun()) {
             return change.run(handler);
         }

@@ -1,8 +1,8 @@
 package io.ashlar.http.routes;
 
+import io.ashlar.common.Clock;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.http.contract.ApiRequest;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -26,15 +26,15 @@ public final class ExportAudit {
     private record Seen(long nanos, boolean isPending) {}
 
     private final ControlAccess control;
-    private final LocalNode local;
+    private final Clock clock;
     private final AuditEvents audit;
 
     /** The most recently read one is last. */
     private final SequencedMap<Export, Seen> exports = new LinkedHashMap<>();
 
-    public ExportAudit(ControlAccess control, LocalNode local, AuditEvents audit) {
+    public ExportAudit(ControlAccess control, Clock clock, AuditEvents audit) {
         this.control = control;
-        this.local = local;
+        this.clock = clock;
         this.audit = audit;
     }
 
@@ -47,14 +47,14 @@ public final class ExportAudit {
         if (claim(export, control.isInTouch())
                 && !audit.record(request, id.isEmpty() ? Map.of() : Map.of("export", id))) {
             synchronized (this) {
-                exports.replace(export, new Seen(local.clockNanos(), true));
+                exports.replace(export, new Seen(clock.nanos(), true));
             }
         }
     }
 
     /** Whether this read is the one to record the export. */
     private synchronized boolean claim(Export export, boolean hasLeader) {
-        long now = local.clockNanos();
+        long now = clock.nanos();
         Seen before = exports.get(export);
         boolean isPending = before != null && before.isPending;
         boolean isDue =

@@ -43,12 +43,12 @@ final class Handlers {
     private final AuditEvents audit;
     private final ExportAudit exports;
 
-    Handlers(Operations operations, NodeClient nodes, SupportBundles bundles) {
+    Handlers(Operations operations, NodeClient nodes, SupportBundles bundles, AuditEvents audit) {
         this.operations = operations;
         this.nodes = nodes;
         this.bundles = bundles;
-        audit = new AuditEvents(operations.control, operations.local);
-        exports = new ExportAudit(operations.control, operations.local, audit);
+        this.audit = audit;
+        exports = new ExportAudit(operations.control, operations.local.clock(), audit);
     }
 
     // ---- the cluster
@@ -58,7 +58,7 @@ final class Handlers {
     }
 
     ApiResponse showMetrics(ApiRequest request) {
-        byte[] text = operations.health.metrics().getBytes(StandardCharsets.UTF_8);
+        byte[] text = operations.monitoring.health.metrics().getBytes(StandardCharsets.UTF_8);
         return new ApiResponse(200, PROMETHEUS_TEXT, text);
     }
 
@@ -84,10 +84,12 @@ final class Handlers {
         var body = request.body(Schemas.ReplaceDevice.class);
         String path = request.path() + (ChangeRequest.isCurrentDryRun() ? "?dryRun=true" : "");
         return operations
+                .cluster
                 .devices
                 .otherNode(node, device)
                 .map(other -> nodes.post(other, path, body, REPLACE_TIMEOUT))
-                .or(() -> operations.devices.replace(node, device, body).map(ApiResponse::ok))
+                .or(() ->
+                        operations.cluster.devices.replace(node, device, body).map(ApiResponse::ok))
                 .orElseGet(ApiResponse::empty);
     }
 
@@ -96,16 +98,17 @@ final class Handlers {
     ApiResponse resizeVolume(ApiRequest request, String volume) {
         var body = request.body(Schemas.ResizeVolume.class);
         return ApiResponse.ok(
-                operations.resizes.resize(volume, body, ClientInput::isCurrentClosed));
+                operations.storage.resizes.resize(volume, body, ClientInput::isCurrentClosed));
     }
 
     ApiResponse listMappings(ApiRequest request) {
-        return Pages.named(request, operations.hosts.mappings(), m -> m.host() + " " + m.volume());
+        return Pages.named(
+                request, operations.storage.hosts.mappings(), m -> m.host() + " " + m.volume());
     }
 
     ApiResponse listSnapshots(ApiRequest request) {
         var all =
-                operations.snapshots.list(
+                operations.storage.snapshots.list(
                         request.query("volume"),
                         request.query("label"),
                         request.query("name"),
@@ -116,7 +119,8 @@ final class Handlers {
     ApiResponse readSnapshot(ApiRequest request, String volume, String snapshot) {
         int lengthMax = SnapshotContents.PIECE_BYTES_MAX;
         int length = request.query("length", 1, lengthMax, lengthMax);
-        var piece = operations.contents.data(volume, snapshot, request.bytes("offset"), length);
+        var piece =
+                operations.storage.contents.data(volume, snapshot, request.bytes("offset"), length);
         exports.onRead(request);
         var checksum =
                 Map.of(ApiResponse.CHECKSUM_HEADER, HexFormat.of().toHexDigits(piece.checksum()));
@@ -130,16 +134,16 @@ final class Handlers {
         long offset = request.bytes("offset");
         UUID stream = stream(request);
         if (request.body().length == 0) {
-            operations.imports.writeZeros(volume, stream, offset, request.bytes("length"));
+            operations.storage.imports.writeZeros(volume, stream, offset, request.bytes("length"));
         } else {
-            operations.imports.write(
+            operations.storage.imports.write(
                     volume, stream, offset, request.body(), request.query("checksum"));
         }
         return ApiResponse.empty();
     }
 
     ApiResponse noteImport(ApiRequest request, String volume) {
-        operations.imports.noteProgress(volume, stream(request), request.bytes("position"));
+        operations.storage.imports.noteProgress(volume, stream(request), request.bytes("position"));
         return ApiResponse.empty();
     }
 
@@ -160,35 +164,36 @@ final class Handlers {
 
     ApiResponse createJoinToken(ApiRequest request) {
         var body = request.body(Schemas.CreateJoinToken.class);
-        var token = operations.joinTokens.create(body, request.caller());
+        var token = operations.access.joinTokens.create(body, request.caller());
         audit.record(request, Map.of("id", String.valueOf(token.id()), "expires", token.expires()));
         return ApiResponse.secret(201, token);
     }
 
     /** Forwards the request if another node has issued the token. */
     ApiResponse revokeJoinToken(ApiRequest request, String id) {
-        Optional<NodeRecord> issuer = operations.joinTokens.otherIssuer(id);
+        Optional<NodeRecord> issuer = operations.access.joinTokens.otherIssuer(id);
         if (issuer.isPresent()) {
             return audit.onBehalfOf(
                     request,
                     () -> nodes.post(issuer.get(), request.path(), Map.of(), FORWARD_TIMEOUT));
         }
-        operations.joinTokens.revoke(id);
+        operations.access.joinTokens.revoke(id);
         audit.record(request, Map.of());
         return ApiResponse.empty();
     }
 
     ApiResponse join(ApiRequest request) {
-        operations.joins.authorize(request.caller());
+        operations.access.joins.authorize(request.caller());
         var body = request.body(Schemas.Join.class);
-        return ApiResponse.secret(200, operations.joins.join(body, request.caller()));
+        return ApiResponse.secret(200, operations.access.joins.join(body, request.caller()));
     }
 
     // ---- requests of mirror peers
 
     ApiResponse pairPeer(ApiRequest request) {
         Caller.OfPeer peer = request.caller().peer();
-        UUID cluster = operations.pairing.accept(request.body(Schemas.PeerPairing.class), peer);
+        UUID cluster =
+                operations.mirroring.pairing.accept(request.body(Schemas.PeerPairing.class), peer);
         audit.record(request, Map.of("cluster", cluster.toString()));
         return ApiResponse.empty();
     }
@@ -196,24 +201,27 @@ final class Handlers {
     ApiResponse offerMirror(ApiRequest request, String mirror) {
         Caller.OfPeer peer = request.caller().peer();
         var offer = request.body(Schemas.PeerOffer.class);
-        if (operations.mirrorPeers.accept(peer, id(mirror), offer)) {
+        if (operations.mirroring.mirrorPeers.accept(peer, id(mirror), offer)) {
             audit.record(request, Map.of("mirror", String.valueOf(offer.name())));
         }
         return ApiResponse.empty();
     }
 
     ApiResponse readPeerReport(ApiRequest request, String mirror) {
-        return ApiResponse.ok(operations.mirrorPeers.report(request.caller().peer(), id(mirror)));
+        return ApiResponse.ok(
+                operations.mirroring.mirrorPeers.report(request.caller().peer(), id(mirror)));
     }
 
     ApiResponse describePoint(ApiRequest request, String mirror, String point) {
         Caller.OfPeer peer = request.caller().peer();
-        return ApiResponse.ok(operations.mirrorPeers.attributes(peer, id(mirror), id(point)));
+        return ApiResponse.ok(
+                operations.mirroring.mirrorPeers.attributes(peer, id(mirror), id(point)));
     }
 
     ApiResponse listMirroredSnapshots(ApiRequest request, String mirror, String key) {
         Caller.OfPeer peer = request.caller().peer();
-        return ApiResponse.ok(operations.mirrorPeers.snapshots(peer, id(mirror), id(key)));
+        return ApiResponse.ok(
+                operations.mirroring.mirrorPeers.snapshots(peer, id(mirror), id(key)));
     }
 
     ApiResponse listPointExtents(ApiRequest request, String mirror, String point, String key) {
@@ -221,21 +229,24 @@ final class Handlers {
         var volume = new PeerClient.Remote(id(mirror), id(point), id(key));
         Optional<UUID> base = Optional.ofNullable(request.query("base")).map(Handlers::id);
         return ApiResponse.ok(
-                operations.mirrorPeers.extents(peer, volume, base, request.bytes("offset")));
+                operations.mirroring.mirrorPeers.extents(
+                        peer, volume, base, request.bytes("offset")));
     }
 
     ApiResponse readPoint(ApiRequest request, String mirror, String point, String key) {
         Caller.OfPeer peer = request.caller().peer();
         var volume = new PeerClient.Remote(id(mirror), id(point), id(key));
         byte[] data =
-                operations.mirrorPeers.data(peer, volume, String.valueOf(request.query("ranges")));
+                operations.mirroring.mirrorPeers.data(
+                        peer, volume, String.valueOf(request.query("ranges")));
         return new ApiResponse(200, ApiResponse.BINARY, data);
     }
 
     ApiResponse digestPoint(ApiRequest request, String mirror, String point, String key) {
         Caller.OfPeer peer = request.caller().peer();
         var volume = new PeerClient.Remote(id(mirror), id(point), id(key));
-        return ApiResponse.ok(operations.mirrorPeers.digest(peer, volume, request.bytes("offset")));
+        return ApiResponse.ok(
+                operations.mirroring.mirrorPeers.digest(peer, volume, request.bytes("offset")));
     }
 
     private static UUID id(String text) {

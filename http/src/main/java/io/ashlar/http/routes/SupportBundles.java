@@ -6,7 +6,6 @@ import io.ashlar.common.NodeId;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.http.client.NodeClient;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
@@ -74,7 +73,8 @@ public final class SupportBundles {
                     Api.listAudit(4096));
 
     private final ControlAccess control;
-    private final LocalNode local;
+    private final NodeId self;
+    private final Supplier<String> localMetrics;
     private final NodeClient peers;
     private final ObjIntConsumer<BundleWriter> diagnostics;
     private final Function<ApiRequest, ApiResponse> api;
@@ -82,13 +82,15 @@ public final class SupportBundles {
 
     public SupportBundles(
             ControlAccess control,
-            LocalNode local,
+            NodeId self,
+            Supplier<String> localMetrics,
             NodeClient peers,
             ObjIntConsumer<BundleWriter> diagnostics,
             Function<ApiRequest, ApiResponse> api) {
         this.diagnostics = diagnostics;
         this.control = control;
-        this.local = local;
+        this.self = self;
+        this.localMetrics = localMetrics;
         this.peers = peers;
         this.api = api;
     }
@@ -100,7 +102,7 @@ public final class SupportBundles {
     private byte[] part(int logBytes) {
         BundleWriter part = new BundleWriter();
         diagnostics.accept(part, logBytes);
-        part.add("metrics.txt", local.metrics());
+        part.add("metrics.txt", localMetrics.get());
         part.add("local.json", read(Api.showLocal()));
         return part.finish();
     }
@@ -150,7 +152,6 @@ public final class SupportBundles {
     private SortedMap<Integer, CompletableFuture<byte[]>> askNodes() {
         Collection<NodeRecord> nodes = control.newestKnown().nodes().values();
         int logBytes = Math.min(LOG_BYTES_MAX, ALL_LOG_BYTES_MAX / Math.max(1, nodes.size()));
-        NodeId self = local.self().node();
         SortedMap<Integer, CompletableFuture<byte[]>> parts = new TreeMap<>();
         parts.put(self.value(), start(() -> part(logBytes)));
         for (NodeRecord node : nodes) {

@@ -68,7 +68,7 @@ class NotifierTest {
         assertThat(message.findValuesAsString("cause"))
                 .filteredOn("NODE_DOWN node/2"::equals)
                 .hasSize(message.path("raised").size() - 1);
-        assertThat(cluster.operations().health.report().conditions().getFirst().code())
+        assertThat(cluster.operations().monitoring.health.report().conditions().getFirst().code())
                 .isEqualTo("NODE_DOWN");
     }
 
@@ -144,7 +144,7 @@ class NotifierTest {
                                                 .findValuesAsString("message")
                                                 .stream()))
                 .containsExactly("node 3: its device has failed");
-        assertThat(cluster.operations().health.events())
+        assertThat(cluster.operations().monitoring.health.events())
                 .filteredOn(event -> event.ended() != null)
                 .hasSize(1);
     }

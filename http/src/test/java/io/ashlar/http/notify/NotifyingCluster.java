@@ -10,12 +10,14 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Scheduler;
 import io.ashlar.common.crypt.Nonces;
+import io.ashlar.control.LocalNode;
 import io.ashlar.control.Operations;
 import io.ashlar.control.backups.Repositories;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Environment;
 import io.ashlar.control.core.LocalKeys;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalRaft;
+import io.ashlar.control.core.LocalStatus;
 import io.ashlar.http.client.HttpPeerClient;
 import io.ashlar.http.client.NodeClient;
 import io.ashlar.http.contract.ApiRequest;
@@ -212,21 +214,27 @@ final class NotifyingCluster {
                                     () -> isInTouch() && leader() == id,
                                     "state",
                                     this::view));
-            LocalNode base = fixture.new FakeLocal();
+            var base = fixture.new FakeLocal();
             LocalNode local =
-                    overriding(
-                            LocalNode.class,
-                            () -> base,
-                            Map.of(
-                                    "self", () -> new ProcessId(new NodeId(id), 100 + id),
-                                    "conditions", () -> List.copyOf(conditions),
-                                    "dataLinks", List::of,
-                                    "keys",
-                                            () ->
-                                                    withoutKeys.contains(id)
-                                                            ? LocalKeys.NONE
-                                                            : ApiFixture.KEYS,
-                                    "voters", () -> Set.copyOf(metadata.state().nodes().keySet())));
+                    base.parts(
+                            new ProcessId(new NodeId(id), 100 + id),
+                            overriding(
+                                    LocalRaft.class,
+                                    () -> base,
+                                    Map.of(
+                                            "voters",
+                                            () -> Set.copyOf(metadata.state().nodes().keySet()))),
+                            overriding(
+                                    LocalStatus.class,
+                                    () -> base,
+                                    Map.of(
+                                            "conditions",
+                                            () -> List.copyOf(conditions),
+                                            "dataLinks",
+                                            List::of)),
+                            () -> withoutKeys.contains(id) ? LocalKeys.NONE : ApiFixture.KEYS,
+                            base.snapshots(),
+                            base.importWriter());
             var env =
                     new Environment(
                             this,
@@ -239,9 +247,10 @@ final class NotifyingCluster {
                             local,
                             this,
                             (name, link, token) -> new HttpPeerClient(name, link, token, this),
-                            new Repositories(() -> local.keys().keys(), StoreLocation::open, this),
+                            new Repositories(
+                                    () -> local.keys().get().keys(), StoreLocation::open, this),
                             Optional.empty());
-            operations.notifier.load(file(id));
+            operations.monitoring.notifier.load(file(id));
             api = new AdminApi(operations, this, (_, _) -> {});
         }
 
@@ -258,10 +267,10 @@ final class NotifyingCluster {
 
         void round() {
             if (isInTouch() && leader() == id) {
-                api.operations().eventRecorder.record();
+                api.operations().monitoring.eventRecorder.record();
             }
             try {
-                api.operations().notifier.run(nanos());
+                api.operations().monitoring.notifier.run(nanos());
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
@@ -297,7 +306,7 @@ final class NotifyingCluster {
 
         @Override
         public Map<NodeId, Schemas.Local> ask(Collection<NodeRecord> nodes) {
-            return askEach(nodes, other -> other.api.operations().cluster.local());
+            return askEach(nodes, other -> other.api.operations().cluster.status.local());
         }
 
         @Override

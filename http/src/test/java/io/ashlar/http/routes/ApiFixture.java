@@ -19,6 +19,7 @@ import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.Payload;
+import io.ashlar.control.LocalNode;
 import io.ashlar.control.Operations;
 import io.ashlar.control.backups.Repositories;
 import io.ashlar.control.core.ApiSecurity;
@@ -30,8 +31,10 @@ import io.ashlar.control.core.Growth;
 import io.ashlar.control.core.HistoryQuery;
 import io.ashlar.control.core.ImportWriter;
 import io.ashlar.control.core.LocalDevice;
+import io.ashlar.control.core.LocalDevices;
 import io.ashlar.control.core.LocalKeys;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalRaft;
+import io.ashlar.control.core.LocalStatus;
 import io.ashlar.http.client.HttpPeerClient;
 import io.ashlar.http.client.NodeClient;
 import io.ashlar.http.contract.ApiRequest;
@@ -127,7 +130,7 @@ public class ApiFixture {
     public final AdminApi api = api(Optional.empty());
 
     public final AdminApi api(Optional<ApiSecurity> security) {
-        return api(new FakeLocal(), security);
+        return api(new FakeLocal().parts(), security);
     }
 
     public final AdminApi api(LocalNode node, Optional<ApiSecurity> security) {
@@ -145,7 +148,7 @@ public class ApiFixture {
                         peers,
                         (name, link, token) -> new HttpPeerClient(name, link, token, env.clock()),
                         new Repositories(
-                                () -> node.keys().keys(), StoreLocation::open, env.clock()),
+                                () -> node.keys().get().keys(), StoreLocation::open, env.clock()),
                         security);
         return new AdminApi(operations, peers, (bundle, bytes) -> diagnostics.addTo(bundle, bytes));
     }
@@ -235,7 +238,37 @@ public class ApiFixture {
         }
     }
 
-    public final class FakeLocal implements LocalNode {
+    public final class FakeLocal implements LocalRaft, LocalDevices, LocalStatus {
+        public LocalNode parts() {
+            return parts(self(), this, this, () -> KEYS, snapshots(), importWriter());
+        }
+
+        /** With other parts than the usual ones. */
+        public LocalNode parts(
+                ProcessId self,
+                LocalRaft raft,
+                LocalStatus status,
+                Supplier<LocalKeys> keys,
+                VolumeSnapshots snapshots,
+                ImportWriter writer) {
+            return new LocalNode(
+                    self,
+                    () -> clockNanos.get(),
+                    raft,
+                    this,
+                    status,
+                    keys,
+                    MOVES,
+                    snapshots,
+                    fencing(),
+                    writer,
+                    groups(),
+                    new ReplicationCounters(),
+                    protocol -> associations.getOrDefault(protocol, List.of()),
+                    query -> history.apply(query),
+                    () -> "ashlar_test 1\n");
+        }
+
         @Override
         public List<Schemas.Condition> conditions() {
             return localConditions.get();
@@ -246,7 +279,6 @@ public class ApiFixture {
             return "nqn.2026-11.io.ashlar:" + metadata.state().clusterId();
         }
 
-        @Override
         public ProcessId self() {
             return new ProcessId(new NodeId(1), 101);
         }
@@ -280,12 +312,7 @@ public class ApiFixture {
         }
 
         @Override
-        public List<AssociationId> associations(HostProtocol protocol) {
-            return associations.getOrDefault(protocol, List.of());
-        }
-
-        @Override
-        public List<LocalDevice> devices() {
+        public List<LocalDevice> all() {
             return localDevices;
         }
 
@@ -326,21 +353,10 @@ public class ApiFixture {
         }
 
         @Override
-        public ReplicationCounters groupCounters() {
-            return new ReplicationCounters();
-        }
-
-        @Override
         public List<Schemas.Disk> disks(DeviceId device) {
             return List.of();
         }
 
-        @Override
-        public VolumeMoves moves() {
-            return MOVES;
-        }
-
-        @Override
         public HostFencing fencing() {
             return (volume, _, _, done) -> {
                 fenced.add(volume);
@@ -348,7 +364,6 @@ public class ApiFixture {
             };
         }
 
-        @Override
         public VolumeSnapshots snapshots() {
             return (volumes, command, executor, done) -> {
                 held.addAll(volumes);
@@ -360,7 +375,6 @@ public class ApiFixture {
             };
         }
 
-        @Override
         public ImportWriter importWriter() {
             return new ImportWriter() {
                 @Override
@@ -376,7 +390,6 @@ public class ApiFixture {
             };
         }
 
-        @Override
         public BlockGroups groups() {
             return (request, shard, done) -> {
                 if (request instanceof PgRequest.ReadSnapshot read) {
@@ -419,11 +432,6 @@ public class ApiFixture {
         }
 
         @Override
-        public long clockNanos() {
-            return clockNanos.get();
-        }
-
-        @Override
         public boolean canVote() {
             return true;
         }
@@ -441,28 +449,13 @@ public class ApiFixture {
         }
 
         @Override
-        public LocalKeys keys() {
-            return KEYS;
-        }
-
-        @Override
         public Growth growth() {
             return Growth.UNKNOWN;
         }
 
         @Override
-        public Schemas.LocalHistory history(HistoryQuery query) {
-            return history.apply(query);
-        }
-
-        @Override
         public Optional<Schemas.Copying> copying() {
             return Optional.empty();
-        }
-
-        @Override
-        public String metrics() {
-            return "ashlar_test 1\n";
         }
     }
 

@@ -115,7 +115,8 @@ class ContractTest {
     /** Protects callers: the served document says nothing of the node's code. */
     @Test
     void theServedDocumentNamesNoHandlers() {
-        assertThat(DOCUMENT.toString()).doesNotContain("x-ashlar-handler", "x-ashlar-common");
+        assertThat(DOCUMENT.toString())
+                .doesNotContain("x-ashlar-handler", "x-ashlar-common", "x-ashlar-builder");
     }
 
     /** Protects callers: each route is in the document, and nothing else is. */

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class EventsApiTest extends ApiFixture {
     private List<ClusterEvent> recorded(String code) {
-        api.operations().eventRecorder.record();
+        api.operations().monitoring.eventRecorder.record();
         return Stream.of(get("/v1/events", ClusterEvent[].class))
                 .filter(event -> event.code().equals(code))
                 .toList();
@@ -79,7 +79,7 @@ class EventsApiTest extends ApiFixture {
         for (int round = 0; round < 100; round++) {
             List<Condition> conditions = lostBlocks(round % 2 == 0 ? 200 : 0);
             localConditions = () -> conditions;
-            api.operations().eventRecorder.record();
+            api.operations().monitoring.eventRecorder.record();
         }
         assertThat(recorded("NODE_DOWN")).singleElement().extracting(ClusterEvent::ended).isNull();
         assertThat(get("/v1/events", ClusterEvent[].class)).hasSize(Limits.EVENTS_MAX);

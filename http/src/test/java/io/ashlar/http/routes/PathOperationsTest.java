@@ -6,6 +6,7 @@ import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.HostPath;
 import io.ashlar.api.Schemas.HostPaths;
 import io.ashlar.common.NodeId;
+import io.ashlar.control.LocalNode;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Environment;
 import io.ashlar.control.hosts.PathOperations;
@@ -67,7 +68,9 @@ class PathOperationsTest {
         fixture.associations.put(
                 HostProtocol.NVME_RDMA, List.of(new AssociationId(NQN, "nvme:00/2", self)));
 
-        HostPaths all = new PathOperations(control, fixture.new FakeLocal(), new OnePeer()).all();
+        LocalNode local = fixture.new FakeLocal().parts();
+        HostPaths all =
+                new PathOperations(control, local.id(), local.associations(), new OnePeer()).all();
 
         assertThat(all.paths())
                 .containsExactly(

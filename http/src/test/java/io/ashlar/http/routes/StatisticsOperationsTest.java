@@ -8,6 +8,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.StageTimes;
 import io.ashlar.common.StageTimes.Span;
 import io.ashlar.common.VolumeId;
+import io.ashlar.control.LocalNode;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Environment;
 import io.ashlar.control.health.StatisticsOperations;
@@ -36,10 +37,14 @@ class StatisticsOperationsTest {
 
     private final FakeMetadata metadata = Fixtures.founded();
     private final Map<NodeId, Schemas.OwnerCounts> counts = new TreeMap<>();
+    private final LocalNode local = new ApiFixture().new FakeLocal().parts();
     private final StatisticsOperations handlers =
             new StatisticsOperations(
                     new ControlAccess(metadata, Environment.system(System::nanoTime)),
-                    new ApiFixture().new FakeLocal(),
+                    local.self(),
+                    local.clock(),
+                    local.moves(),
+                    local.groupCounters(),
                     new FakePeers(),
                     this::pause);
     private Duration paused = Duration.ZERO;

@@ -23,7 +23,7 @@ public sealed interface Security {
      *
      * @param directory of the CA and the node's key
      * @param encryptsData false: the data lane is only authenticated, if the peer allows that too
-     * @param names further DNS names and IP addresses for the certificate
+     * @param names additional DNS names and IP addresses for the certificate
      * @param isJoinLocalOnly whether only root on this node can create its join tokens
      */
     record Tls(

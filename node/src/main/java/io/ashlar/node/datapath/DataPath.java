@@ -43,7 +43,7 @@ import java.util.function.Consumer;
  */
 public final class DataPath {
     /**
-     * What the data path uses of the rest of a node.
+     * The data path's dependencies on the rest of a node.
      *
      * @param generation the cluster id on the transport
      */

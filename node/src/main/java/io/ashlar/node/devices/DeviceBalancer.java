@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 /**
  * Keeps this node's devices equally full, and empties those that are draining or stay slow. The
  * replicas of pools with a device class are balanced among the devices of that class, and leave the
- * others. It runs a {@link BalanceRound} whenever that may achieve something. It keeps no durable
+ * others. It runs a {@link BalanceRound} whenever replicas may need to move. It keeps no durable
  * state: the control state says where each replica is.
  */
 public final class DeviceBalancer {

@@ -66,7 +66,7 @@ public final class HistoryStore implements AutoCloseable {
 
     private volatile @Nullable String writeProblem;
 
-    /** Touches no file yet. */
+    /** Opens no file yet. */
     public HistoryStore(Path metadataDirectory) {
         this(metadataDirectory, metadataDirectory.toFile()::getUsableSpace);
     }

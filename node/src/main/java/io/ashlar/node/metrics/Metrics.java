@@ -55,8 +55,7 @@ public final class Metrics implements AutoCloseable {
         this.metadata = metadata;
         this.moves = moves;
         this.latencies = new LatencyMetrics(registry, replication.latencies()::measurements);
-        VolumeCounters volumes = moves.counters();
-        ReplicationCounters groups = replication.counters();
+
         new ClassLoaderMetrics().bindTo(registry);
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
@@ -68,32 +67,34 @@ public final class Metrics implements AutoCloseable {
                 .description("cumulative heap allocation")
                 .register(registry);
 
+        addControl(self);
+        addGroups(replication);
+        addVolumes(moves.counters());
+    }
+
+    private void addControl(ProcessId self) {
         control(
                 "ashlar.control.in_touch",
-                metadata,
                 m -> m.isInTouch() ? 1 : 0,
                 "1 if in contact with a Raft leader");
-        control(
-                "ashlar.control.leader",
-                metadata,
-                m -> m.isLeader() ? 1 : 0,
-                "1 on the Raft leader");
-        control("ashlar.control.index", metadata, m -> m.state().index(), "log index of the view");
+        control("ashlar.control.leader", m -> m.isLeader() ? 1 : 0, "1 on the Raft leader");
+        control("ashlar.control.index", m -> m.state().index(), "log index of the view");
         control(
                 "ashlar.scrub.oldest.seconds",
-                metadata,
                 m -> oldestScrubSeconds(m.state()),
                 "longest time that any placement group of the cluster has had no deep scrub");
         control(
                 "ashlar.groups.primary",
-                metadata,
                 m -> primaries(m.state(), self),
                 "placement groups of which this process is primary");
         control(
                 "ashlar.groups.member",
-                metadata,
                 m -> memberships(m.state(), self),
                 "placement groups that this process is an in-sync member of");
+    }
+
+    private void addGroups(ReplicationNode replication) {
+        ReplicationCounters groups = replication.counters();
         counter("ashlar.groups.reads", groups.reads, "reads answered as primary");
         counter("ashlar.groups.read.bytes", groups.readBytes, "bytes of these");
         counter("ashlar.groups.writes", groups.writes, "writes and trims committed as primary");
@@ -160,6 +161,9 @@ public final class Metrics implements AutoCloseable {
                 "ashlar.groups.leads",
                 groups.primaryTerms,
                 "times that this node became a primary");
+    }
+
+    private void addVolumes(VolumeCounters volumes) {
         counter("ashlar.volumes.admitted", volumes.admitted, "parts of commands admitted as owner");
         counter("ashlar.volumes.held", volumes.held, "parts held during planned moves");
         counter("ashlar.volumes.forwarded", volumes.forwarded, "parts sent on to a new owner");
@@ -204,37 +208,27 @@ public final class Metrics implements AutoCloseable {
     /** Registers a device's metrics. */
     public void add(ChunkDevice device) {
         Tags tags = Tags.of("device", device.id().toString());
-        Gauge.builder("ashlar.device.capacity", device, d -> d.space().capacityBytes())
-                .description("how much the device can hold now")
-                .baseUnit("bytes")
-                .tags(tags)
-                .register(registry);
-        Gauge.builder("ashlar.device.size", device, d -> d.space().sizeBytes())
-                .description("its capacity if nothing else used its file system")
-                .baseUnit("bytes")
-                .tags(tags)
-                .register(registry);
-        Gauge.builder("ashlar.device.used", device, d -> d.space().usedBytes())
-                .description("used of its capacity")
-                .baseUnit("bytes")
-                .tags(tags)
-                .register(registry);
-        Gauge.builder(
-                        "ashlar.device.filesystem.used",
-                        device,
-                        d -> d.space().fileSystem().usedBytes())
-                .baseUnit("bytes")
-                .description("used space of the device's file system")
-                .tags(tags)
-                .register(registry);
-        Gauge.builder(
-                        "ashlar.device.filesystem.free",
-                        device,
-                        d -> d.space().fileSystem().freeBytes())
-                .baseUnit("bytes")
-                .description("free space of the device's file system")
-                .tags(tags)
-                .register(registry);
+        bytes(
+                "ashlar.device.capacity",
+                device,
+                d -> d.space().capacityBytes(),
+                "how much the device can hold now");
+        bytes(
+                "ashlar.device.size",
+                device,
+                d -> d.space().sizeBytes(),
+                "its capacity if nothing else used its file system");
+        bytes("ashlar.device.used", device, d -> d.space().usedBytes(), "used of its capacity");
+        bytes(
+                "ashlar.device.filesystem.used",
+                device,
+                d -> d.space().fileSystem().usedBytes(),
+                "used space of the device's file system");
+        bytes(
+                "ashlar.device.filesystem.free",
+                device,
+                d -> d.space().fileSystem().freeBytes(),
+                "free space of the device's file system");
         Gauge.builder(
                         "ashlar.device.writable",
                         device,
@@ -242,17 +236,29 @@ public final class Metrics implements AutoCloseable {
                 .description("1 if it is neither full nor failed")
                 .tags(tags)
                 .register(registry);
-        Gauge.builder("ashlar.device.former.layout", device, ChunkDevice::formerBytes)
-                .baseUnit("bytes")
-                .description("estimated data left to migrate from an older layout")
-                .tags(tags)
-                .register(registry);
+        bytes(
+                "ashlar.device.former.layout",
+                device,
+                ChunkDevice::formerBytes,
+                "estimated data left to migrate from an older layout");
         FunctionCounter.builder("ashlar.device.index.keys", device, ChunkDevice::indexKeys)
                 .description("puts and deletions in RocksDB")
                 .tags(tags)
                 .register(registry);
         queue(device, tags.and("kind", "read"), ChunkDevice::reads);
         queue(device, tags.and("kind", "write"), ChunkDevice::writes);
+    }
+
+    private void bytes(
+            String name,
+            ChunkDevice device,
+            ToDoubleFunction<ChunkDevice> value,
+            String description) {
+        Gauge.builder(name, device, value)
+                .baseUnit("bytes")
+                .description(description)
+                .tag("device", device.id().toString())
+                .register(registry);
     }
 
     /** Registers the depth and merge counters of a device's queue. */
@@ -308,11 +314,7 @@ public final class Metrics implements AutoCloseable {
                 .orElse(0);
     }
 
-    private void control(
-            String name,
-            MetadataClient metadata,
-            ToDoubleFunction<MetadataClient> value,
-            String description) {
+    private void control(String name, ToDoubleFunction<MetadataClient> value, String description) {
         Gauge.builder(name, metadata, value).description(description).register(registry);
     }
 

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares a starting node's past with what the running nodes know, before its engine takes part in
- * Raft (docs/protocol.md, "Diverged histories" and "Voters that go back in time").
+ * Compares a starting node's history with that of the running nodes, before its engine takes part
+ * in Raft (docs/protocol.md, "Diverged histories" and "Voters that go back in time").
  */
 final class HistoryCheck {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryCheck.class);

@@ -54,7 +54,7 @@ final class AtaLogs {
             return name.contains("Wear") || name.contains("Life");
         }
 
-        /** Whether it is probably of endurance, on a model that smartctl does not know. */
+        /** Whether it probably measures endurance, on a model that smartctl does not know. */
         boolean mayBeEndurance() {
             // Samsung's 202 is a pre-failure attribute, and shows that the disk refuses writes.
             return (name.startsWith("Unknown") || name.startsWith("Temperature"))

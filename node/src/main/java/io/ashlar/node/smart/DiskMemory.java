@@ -14,7 +14,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines a device's new readings with what was known of its disks. A disk that is about to fail
+ * Combines a device's new readings with the saved state of its disks. A disk that is about to fail
  * often stops answering, so only a complete report improves a verdict.
  */
 final class DiskMemory {
@@ -83,7 +83,7 @@ final class DiskMemory {
         }
         Long wear = former.wearPercent();
         boolean mayHaveWrapped = wear != null && wear > WEAR_PERCENT_HIGH;
-        // Release 0.5.0 saved no "hot", and its verdicts rest on guesses.
+        // Release 0.5.0 saved no "hot", and its verdicts were based on heuristics.
         boolean mayBeMissed = reading.extent() == Reading.Extent.PARTIAL && former.hot() != null;
         if (mayBeMissed && severity(former) > severity(read)) {
             return copy(read, read.name(), former.status(), former.problem(), wear, null);

@@ -35,7 +35,7 @@ import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Knows the disks of this node's devices, and drains failing ones if it is configured to. It saves
+ * Tracks the disks of this node's devices, and drains failing ones if it is configured to. It saves
  * their identities and verdicts, because a dead disk must be found when it no longer answers.
  * Thread-safe.
  */

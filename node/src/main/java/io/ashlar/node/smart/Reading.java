@@ -3,7 +3,7 @@ package io.ashlar.node.smart;
 import io.ashlar.api.Schemas;
 import io.ashlar.control.checks.DiskChecks;
 
-/** What one report says of a disk. */
+/** The contents of one SMART report. */
 record Reading(Schemas.Disk disk, Extent extent) {
     enum Extent {
         /** There is no report, or it has no result of the disk's health check. */
@@ -15,22 +15,11 @@ record Reading(Schemas.Disk disk, Extent extent) {
 
     static Reading none(String name, String reason) {
         return new Reading(
-                new Schemas.Disk(
-                        name,
-                        DiskChecks.UNKNOWN,
-                        reason,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        null),
+                Schemas.Disk.builder()
+                        .name(name)
+                        .status(DiskChecks.UNKNOWN)
+                        .problem(reason)
+                        .build(),
                 Extent.NONE);
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Interprets what {@code smartctl --json} says of an ATA, SCSI or NVMe disk. */
+/** Interprets the output of {@code smartctl --json} for an ATA, SCSI or NVMe disk. */
 final class SmartReport {
     private static final int WORN_PERCENT = 90;
 
@@ -192,7 +192,7 @@ final class SmartReport {
         return "its attribute " + attribute.name() + " has reached its threshold";
     }
 
-    /** Why a disk without a known problem cannot be called healthy, or null. */
+    /** Why the health of a disk without a known problem is uncertain, or null. */
     private @Nullable String doubt() {
         if (!json.at("/smart_status/passed").isBoolean()) {
             return Objects.requireNonNullElse(

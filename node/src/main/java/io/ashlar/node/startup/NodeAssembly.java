@@ -1,12 +1,7 @@
 package io.ashlar.node.startup;
 
-import io.ashlar.api.Schemas;
-import io.ashlar.api.Schemas.Condition;
 import io.ashlar.backup.store.StoreLocation;
-import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.BootTimeClock;
-import io.ashlar.common.Clock;
-import io.ashlar.common.DeviceId;
 import io.ashlar.common.HostPort;
 import io.ashlar.common.LogMarkers;
 import io.ashlar.common.NodeId;
@@ -14,6 +9,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Reason;
 import io.ashlar.common.Shard;
+import io.ashlar.control.LocalNode;
 import io.ashlar.control.Operations;
 import io.ashlar.control.backups.BackupScheduler;
 import io.ashlar.control.backups.BackupWorkers;
@@ -27,12 +23,6 @@ import io.ashlar.control.contents.TransferThrottle;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Environment;
-import io.ashlar.control.core.Growth;
-import io.ashlar.control.core.HistoryQuery;
-import io.ashlar.control.core.ImportWriter;
-import io.ashlar.control.core.LocalDevice;
-import io.ashlar.control.core.LocalKeys;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.control.mirrors.MirrorWorkers;
 import io.ashlar.control.snapshots.SnapshotScheduler;
 import io.ashlar.control.tasks.Task;
@@ -53,11 +43,9 @@ import io.ashlar.metadata.cluster.Compression;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.engine.Generation;
-import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.healing.ControlLoop;
 import io.ashlar.metadata.healing.HealingRules;
 import io.ashlar.metadata.healing.VoterLoop;
-import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.UcxSettings;
@@ -85,9 +73,6 @@ import io.ashlar.node.services.StallWatchdog;
 import io.ashlar.node.smart.DiskMonitor;
 import io.ashlar.node.warmup.WarmUp;
 import io.ashlar.nvme.NvmeTarget;
-import io.ashlar.replication.EncodedSpace;
-import io.ashlar.replication.ReplicationCounters;
-import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.replication.transport.EventLoopShard;
 import io.ashlar.replication.transport.LinkStatus;
@@ -96,7 +81,6 @@ import io.ashlar.replication.transport.TcpTransport;
 import io.ashlar.replication.transport.Ucx;
 import io.ashlar.security.NodeCredentials;
 import io.ashlar.volume.AssociationId;
-import io.ashlar.volume.HostFencing;
 import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.VolumeMoves;
@@ -114,10 +98,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,6 +126,7 @@ public final class NodeAssembly implements AutoCloseable {
 
     private final NodeConfiguration configuration;
     private final Consumer<OperatorException> fatal;
+    private final LocalChecks checks;
     private final BootTimeClock clock = new BootTimeClock();
     private final Environment env = Environment.system(clock::nanos);
     private final RandomSource random = env.random();
@@ -155,6 +140,7 @@ public final class NodeAssembly implements AutoCloseable {
     private NodeAssembly(NodeConfiguration configuration, Consumer<OperatorException> fatal) {
         this.configuration = configuration;
         this.fatal = fatal;
+        checks = new LocalChecks(configuration.node());
     }
 
     /**
@@ -188,26 +174,70 @@ public final class NodeAssembly implements AutoCloseable {
         opened(task.name(), tasks.start(task));
     }
 
+    /** What a node has before it talks to others. */
+    private record Base(
+            DescriptorBudget descriptors,
+            LocalHealth health,
+            Optional<Ucx> ucx,
+            UUID bootId,
+            NodeDirectory directory,
+            DeviceSet devices,
+            ProcessId self,
+            KeyRing keys,
+            Optional<NodeSecurity> security) {}
+
+    private record Control(
+            ControlPlaneStart start, MetadataServer server, MetadataClient metadata) {}
+
+    /**
+     * @param shard runs the control loops
+     */
+    private record Data(
+            DataPath path,
+            DataPath.Shared shared,
+            Repositories repositories,
+            StallWatchdog stalls,
+            Shard shard) {}
+
     private void start() {
+        Base base = openBase();
+        Control control = startControlPlane(base);
+        Data data = startDataPath(base, control);
+        followState(base, control.metadata, data);
+        startGroupsAndVolumes(base, control, data);
+        Registration registration = register(base, control.metadata, data.shard);
+        VoterLoop votes = startControlLoops(control, data);
+        startSchedulers(base.self, control.metadata, data);
+        DiskMonitor disks = startDiskTasks(base, control.metadata, data.path.groups());
+        serve(base, control, data, registration, votes, disks);
+
+        VolumeMoves moves = data.path.volumes().moves();
+        var shutdown =
+                new GracefulShutdown(
+                        base.self,
+                        control.metadata,
+                        control.server,
+                        data.path.groups(),
+                        moves,
+                        clock::nanos);
+        opened("graceful shutdown", shutdown::run);
+        logUp(base.self, configuration.addresses().advertisedRdma());
+    }
+
+    private Base openBase() {
         DescriptorBudget descriptors = DescriptorBudget.ofThisProcess(configuration);
         Preflight.check(configuration);
         LocalHealth health = opened("health", new LocalHealth(configuration, descriptors, clock));
-        health.add(() -> tasks.conditions(new LocalChecks(configuration.node())));
+        health.add(() -> tasks.conditions(checks));
         Optional<Ucx> ucx = configuration.ucx().map(settings -> opened("UCX", openUcx(settings)));
         UUID bootId = BootId.read();
-        NodeDirectory directory =
-                opened(
-                        "directory",
-                        NodeDirectory.open(
-                                configuration.metadataDirectory(),
-                                configuration.cluster(),
-                                configuration.node()));
-        run(new MetadataReserve(configuration.metadataDirectory()).task());
-        DeviceSet devices =
-                opened(
-                        "devices",
-                        DeviceSet.open(
-                                configuration, directory, descriptors.indexFiles(), clock, random));
+        Path home = configuration.metadataDirectory();
+        var directory = NodeDirectory.open(home, configuration.cluster(), configuration.node());
+        opened("directory", directory);
+        run(new MetadataReserve(home).task());
+        var devices =
+                DeviceSet.open(configuration, directory, descriptors.indexFiles(), clock, random);
+        opened("devices", devices);
         long incarnation = directory.nextIncarnation(env.millis(), random);
         ProcessId self = new ProcessId(configuration.node(), incarnation);
         LOG.info("{} starts in cluster {}", self, configuration.cluster());
@@ -215,160 +245,154 @@ public final class NodeAssembly implements AutoCloseable {
         KeyRing keys = KeyRing.open(configuration.keyFile());
         run(keys.task());
         Optional<NodeSecurity> security = NodeSecurity.open(configuration, clock);
-        ControlPlaneStart controlPlane =
-                ControlPlaneStart.prepare(
-                        clock,
-                        configuration,
-                        metadataConfig(bootId, security.map(NodeSecurity::credentials)),
-                        devices.working());
-        MetadataServer server = opened("control plane", startMetadata(controlPlane));
-        if (!controlPlane.isVoter()) {
+        return new Base(descriptors, health, ucx, bootId, directory, devices, self, keys, security);
+    }
+
+    private Control startControlPlane(Base base) {
+        var config = metadataConfig(base.bootId, base.security.map(NodeSecurity::credentials));
+        var start = ControlPlaneStart.prepare(clock, configuration, config, base.devices.working());
+        MetadataServer server = opened("control plane", startMetadata(start));
+        if (!start.isVoter()) {
             server.follow();
         }
         MetadataClient metadata = server.client();
-        opened("rejoin", controlPlane.endRejoinWhenRegistered(metadata, self)::run);
+        opened("rejoin", start.endRejoinWhenRegistered(metadata, base.self)::run);
+        LongSupplier term = () -> server.status().term();
+        var exports =
+                new StateExports(configuration, base.self, metadata, term, base.devices::all, env);
+        opened("backups", exports.start(tasks));
+        base.health.add(() -> checks.backups(exports.problems()));
+        base.health.add(() -> checks.stateSnapshots(server.snapshotProblem()));
+        base.security.ifPresent(part -> run(part.task(metadata)));
+        return new Control(start, server, metadata);
+    }
 
-        StateExports backups =
-                opened(
-                        "backups",
-                        new StateExports(
-                                        configuration,
-                                        self,
-                                        metadata,
-                                        () -> server.status().term(),
-                                        devices::all,
-                                        env)
-                                .start(tasks));
-        health.add(() -> new LocalChecks(configuration.node()).backups(backups.problems()));
-        health.add(() ->
-                new LocalChecks(configuration.node()).stateSnapshots(server.snapshotProblem()));
-        security.ifPresent(part -> run(part.task(metadata)));
-
+    private Data startDataPath(Base base, Control control) {
+        MetadataClient metadata = control.metadata;
         Shards loops = opened("loops", Shards.create(configuration.eventLoops(), "ashlar"));
         Shards otherShards = opened("shards", Shards.create(2, "node"));
-        EventLoopShard livenessShard = otherShards.get(0);
-        Shard controlShard = otherShards.get(1);
-
-        Repositories repositories = new Repositories(keys::keys, StoreLocation::open, env.clock());
-        BaseImages images =
-                opened(
-                        "base images",
-                        new BaseImages(self.node(), metadata::state, repositories, env));
-        opened("base images' state", metadata.watch(controlShard, images::onState)::run);
-        health.add(images::conditions);
+        EventLoopShard liveness = otherShards.get(0);
+        Shard shard = otherShards.get(1);
+        var repositories = new Repositories(base.keys::keys, StoreLocation::open, env.clock());
+        var images = new BaseImages(configuration.node(), metadata::state, repositories, env);
+        opened("base images", images);
+        opened("base images' state", metadata.watch(shard, images::onState)::run);
+        base.health.add(images::conditions);
         SocketBuffers sockets = new SocketBuffers(SocketBuffers.LIMITS);
-        opened("socket buffers", sockets.start(controlShard)::run);
-        var shared = new DataPath.Shared(clock, random, keys, images, sockets);
-        DataPath path =
-                new DataPath(
-                        new DataPath.Node(
-                                configuration,
-                                self,
-                                Generation.id(configuration.cluster(), controlPlane.generation()),
-                                metadata,
-                                devices,
-                                security.map(part -> part.transport(metadata)),
-                                ucx),
-                        shared,
-                        new DataPath.Threads(
-                                loops,
-                                livenessShard,
-                                EventLoopShard::haltOnBug,
-                                NodeAssembly::halt));
+        opened("socket buffers", sockets.start(shard)::run);
+
+        UUID generation = Generation.id(configuration.cluster(), control.start.generation());
+        var tls = base.security.map(part -> part.transport(metadata));
+        var shared = new DataPath.Shared(clock, random, base.keys, images, sockets);
+        var node =
+                new DataPath.Node(
+                        configuration,
+                        base.self,
+                        generation,
+                        metadata,
+                        base.devices,
+                        tls,
+                        base.ucx);
+        var threads =
+                new DataPath.Threads(
+                        loops, liveness, EventLoopShard::haltOnBug, NodeAssembly::halt);
+        var path = new DataPath(node, shared, threads);
         TcpTransport transport = opened("transport", path.transport());
-        ReplicationNode groups = path.groups();
-        VolumeNode volumes = path.volumes();
         startTransport(transport);
-        StallWatchdog stalls =
-                new StallWatchdog(
-                        stallDetector(server, loops, livenessShard, controlShard),
-                        transport::suspendLiveness,
-                        server::stepDown);
+        StallDetector detector = stallDetector(control.server, loops, liveness, shard);
+        var stalls =
+                new StallWatchdog(detector, transport::suspendLiveness, control.server::stepDown);
         run(stalls.task());
-        opened(
-                "peers",
-                metadata.watch(controlShard, state -> transport.peers(state.nodes().keySet()))
-                        ::run);
-        opened(
-                "compression",
-                metadata.watch(controlShard, state -> devices.compress(compressedPools(state)))
-                        ::run);
-        opened(
-                "format version",
-                metadata.watch(controlShard, state -> noteFormat(directory, state))::run);
-        PlacementLog placementLog =
-                new PlacementLog(controlShard, InstantSource.system(), LOG::info);
-        opened("placement log", metadata.watch(controlShard, placementLog::onState)::run);
-        ScrubProgress scrubs =
-                new ScrubProgress(self.node(), metadata, groups::scrubs, env::millis, controlShard);
+        return new Data(path, shared, repositories, stalls, shard);
+    }
+
+    /** Passes changes of the control state on to the parts that do not watch it themselves. */
+    private void followState(Base base, MetadataClient metadata, Data data) {
+        BiConsumer<String, Consumer<ControlState>> watch =
+                (name, watcher) -> opened(name, metadata.watch(data.shard, watcher)::run);
+        watch.accept("peers", state -> data.path.transport().peers(state.nodes().keySet()));
+        watch.accept("compression", state -> base.devices.compress(compressedPools(state)));
+        watch.accept("format version", state -> noteFormat(base.directory, state));
+        var placementLog = new PlacementLog(data.shard, InstantSource.system(), LOG::info);
+        watch.accept("placement log", placementLog::onState);
+    }
+
+    private void startGroupsAndVolumes(Base base, Control control, Data data) {
+        MetadataClient metadata = control.metadata;
+        ReplicationNode groups = data.path.groups();
+        TcpTransport transport = data.path.transport();
+        LocalHealth health = base.health;
+        var scrubs =
+                new ScrubProgress(
+                        configuration.node(), metadata, groups::scrubs, env::millis, data.shard);
         groups.useScrubHistory(scrubs::historyOf);
         opened("scrub progress", scrubs.start()::run);
-        WarmUp warmUp = new WarmUp(configuration, groups.joinDelay(), shared, directory::format);
+        var warmUp =
+                new WarmUp(configuration, groups.joinDelay(), data.shared, base.directory::format);
         opened("warm-up", warmUp.start());
-        health.add(() ->
-                new LocalChecks(self.node())
-                        .warmUp(groups.joinDelay().isDelaying(), configuration.warmUp()));
+        health.add(() -> checks.warmUp(groups.joinDelay().isDelaying(), configuration.warmUp()));
         groups.start();
         opened("groups", groups::stop);
-        health.add(() -> new LocalChecks(self.node()).keptReplicas(groups.groups()));
+        health.add(() -> checks.keptReplicas(groups.groups()));
         opened("latencies", groups.latencies().start(() -> sentBytes(transport))::run);
         health.add(() -> SlowChecks.of(groups.latencies().slowness().components()));
         health.add(() -> DataLaneHealth.conditions(metadata.state(), groups, transport));
         health.add(() -> SlowChecks.ofHung(groups.latencies().slowness().hangs().verdicts()));
+        var generation = control.start.generation();
         run(
-                controlPlane
+                control.start
                         .guard()
-                        .task(
-                                metadata,
-                                controlPlane.generation(),
-                                groups::isReachable,
-                                NodeAssembly::halt));
-        volumes.start();
-        opened("volumes", volumes::stop);
+                        .task(metadata, generation, groups::isReachable, NodeAssembly::halt));
+        data.path.volumes().start();
+        opened("volumes", data.path.volumes()::stop);
+    }
 
-        NodeRecord record =
+    private Registration register(Base base, MetadataClient metadata, Shard shard) {
+        var record =
                 new NodeRecord(
                         configuration.node(),
-                        incarnation,
-                        bootId,
+                        base.self.incarnation(),
+                        base.bootId,
                         configuration.failureDomain(),
                         configuration.addresses().advertised(),
-                        devices.capacities(),
+                        base.devices.capacities(),
                         NodeRecord.AdminState.ACTIVE,
                         NodeRecord.Settings.NONE);
-        List<String> rdmaPortals = configuration.addresses().advertisedRdma();
-        Registration registration =
+        var registration =
                 new Registration(
                         metadata,
                         configuration.cluster(),
                         record,
-                        rdmaPortals,
+                        configuration.addresses().advertisedRdma(),
                         configuration.layout(),
-                        devices::classes,
-                        controlShard,
+                        base.devices::classes,
+                        shard,
                         fatal);
         opened("registration", registration.start()::run);
-        watch(devices, registration, controlShard);
-        opened(
-                "control loop",
+        watch(base.devices, registration, shard);
+        return registration;
+    }
+
+    private VoterLoop startControlLoops(Control control, Data data) {
+        ReplicationNode groups = data.path.groups();
+        var loop =
                 new ControlLoop(
-                                        configuration.node(),
-                                        clock,
-                                        env::millis,
-                                        controlShard,
-                                        metadata,
-                                        groups::isReachable,
-                                        groups::links,
-                                        moveByPlan(volumes, controlShard),
-                                        CONTROL_TICK,
-                                        HealingRules.ALL)
-                                .start()
-                        ::run);
-        VoterLoop votes =
+                        configuration.node(),
+                        clock,
+                        env::millis,
+                        data.shard,
+                        control.metadata,
+                        groups::isReachable,
+                        groups::links,
+                        moveByPlan(data.path.volumes(), data.shard),
+                        CONTROL_TICK,
+                        HealingRules.ALL);
+        opened("control loop", loop.start()::run);
+        var votes =
                 new VoterLoop(
                         clock,
-                        controlShard,
-                        server,
+                        data.shard,
+                        control.server,
                         configuration.node(),
                         groups::isReachable,
                         (process, within) ->
@@ -379,96 +403,117 @@ public final class NodeAssembly implements AutoCloseable {
                         groups::sides);
         opened("votes", votes.start()::run);
         if (configuration.bootstrap()) {
-            opened(
-                    "founding",
-                    new ClusterBootstrap(metadata, configuration, controlShard).start()::run);
+            var bootstrap = new ClusterBootstrap(control.metadata, configuration, data.shard);
+            opened("founding", bootstrap.start()::run);
         }
+        return votes;
+    }
 
-        run(new SnapshotScheduler(metadata, volumes.snapshots(), env::millis).task());
+    /** Snapshot schedules, new layers and backups. */
+    private void startSchedulers(ProcessId self, MetadataClient metadata, Data data) {
+        ReplicationNode groups = data.path.groups();
+        VolumeSnapshots snapshots = data.path.volumes().snapshots();
+        VolumeMoves moves = data.path.volumes().moves();
+        run(new SnapshotScheduler(metadata, snapshots, env::millis).task());
         run(
                 new LayerOpener(
                                 self,
                                 metadata::state,
-                                volumes.snapshots(),
-                                volumes.moves()::statistics,
+                                snapshots,
+                                moves::statistics,
                                 groups::freePercent,
                                 clock)
                         .task());
+        var throttle = new TransferThrottle(groups::areHostsWaiting, env.clock());
+        var contents = new SnapshotContents(new ControlAccess(metadata, env), groups, throttle);
+        var workers = new BackupWorkers(self, metadata, data.repositories, contents, env, tasks);
+        opened("backup workers", workers);
+        opened("backup assignments", metadata.watch(data.shard, workers::onState)::run);
+        run(new BackupScheduler(metadata, snapshots, groups::isReachable, env).task());
+    }
 
-        startBackups(self, metadata, repositories, groups, volumes, controlShard);
+    private DiskMonitor startDiskTasks(Base base, MetadataClient metadata, ReplicationNode groups) {
         var disks =
                 new DiskMonitor(
                         configuration.smart(),
                         configuration.metadataDirectory(),
-                        devices::all,
+                        base.devices::all,
                         id -> groups.latencies().slowness().isSlow(id),
-                        self.node(),
+                        configuration.node(),
                         new ControlAccess(metadata, env));
         run(disks.task());
         groups.avoidDevices(disks::isAvoided);
-        health.add(() -> new LocalChecks(self.node()).automaticDrains(disks.blockedDrains()));
-        DeviceBalancer balancer =
-                new DeviceBalancer(self, metadata::state, groups, disks::unfitForDrain, clock);
+        base.health.add(() -> checks.automaticDrains(disks.blockedDrains()));
+        var balancer =
+                new DeviceBalancer(base.self, metadata::state, groups, disks::unfitForDrain, clock);
         run(balancer.task());
-        health.add(() -> new LocalChecks(self.node()).deviceDrains(balancer.blockedDrains()));
+        base.health.add(() -> checks.deviceDrains(balancer.blockedDrains()));
+        return disks;
+    }
 
-        Metrics metrics =
-                opened(
-                        "metrics",
-                        new Metrics(self, metadata, groups, volumes.moves(), env.wallClock()));
+    /** Starts the targets and the API, with the meters that the API reports. */
+    private void serve(
+            Base base,
+            Control control,
+            Data data,
+            Registration registration,
+            VoterLoop votes,
+            DiskMonitor disks) {
+        MetadataClient metadata = control.metadata;
+        ReplicationNode groups = data.path.groups();
+        VolumeNode volumes = data.path.volumes();
+        DeviceSet devices = base.devices;
+        var metrics = new Metrics(base.self, metadata, groups, volumes.moves(), env.wallClock());
+        opened("metrics", metrics);
         devices.working().forEach(metrics::add);
-        security.ifPresent(part -> metrics.addCertificate(part::certificateEnd));
-        security.ifPresent(part -> health.add(part::conditions));
-        metrics.addMemory(path.hostMemory(), transport);
-        Targets targets = startTargets(path, descriptors);
-        UsageRecorder usage =
-                new UsageRecorder(configuration.metadataDirectory(), devices::working, env::millis);
+        base.security.ifPresent(part -> metrics.addCertificate(part::certificateEnd));
+        base.security.ifPresent(part -> base.health.add(part::conditions));
+        metrics.addMemory(data.path.hostMemory(), data.path.transport());
+        Targets targets = startTargets(data.path, base.descriptors);
+        Path home = configuration.metadataDirectory();
+        var usage = new UsageRecorder(home, devices::working, env::millis);
         run(usage.task());
-        RebuildMeter rebuilds =
+        var rebuilds =
                 new RebuildMeter(
-                        self.node(),
+                        configuration.node(),
                         metadata::state,
                         devices::working,
                         groups,
                         clock,
-                        controlShard);
+                        data.shard);
         opened("rebuild meter", rebuilds.start()::run);
-        HistoryStore history =
-                opened("history store", new HistoryStore(configuration.metadataDirectory()));
-        startApi(
-                repositories,
-                new Local(
-                        self,
+        HistoryStore history = opened("history store", new HistoryStore(home));
+
+        int nearlyFull = configuration.limits().deviceNearlyFullPercent();
+        var local =
+                new LocalNode(
+                        base.self,
                         clock,
-                        volumes,
-                        groups,
-                        server,
-                        votes,
-                        stalls,
-                        transport,
-                        path.targetName(),
-                        path.subsystemNqn(),
-                        targets,
-                        devices,
-                        registration,
-                        keys,
-                        configuration.limits().deviceNearlyFullPercent(),
-                        usage,
-                        history,
-                        rebuilds,
-                        metrics,
+                        new NodeRaft(control.server, votes),
+                        new NodeDevices(
+                                devices, groups, registration, metrics, disks, usage, nearlyFull),
+                        new NodeStatus(data.path, data.stalls, rebuilds, base.health),
+                        base.keys::read,
+                        volumes.moves(),
+                        volumes.snapshots(),
+                        volumes.fencing(),
                         new ImportHost(
-                                volumes.service(), clock, controlShard, groups::areHostsWaiting),
-                        disks,
-                        health),
+                                volumes.service(), clock, data.shard, groups::areHostsWaiting),
+                        groups,
+                        groups.counters(),
+                        targets::associations,
+                        history::read,
+                        metrics::scrape);
+        var security =
+                base.security.map(
+                        part -> part.api(metadata, () -> base.directory.format().number()));
+        startApi(
+                data.repositories,
+                local,
+                history,
                 metadata,
-                security.map(part -> part.api(metadata, () -> directory.format().number())),
-                descriptors.apiConnections());
-        opened(
-                "graceful shutdown",
-                new GracefulShutdown(self, metadata, server, groups, volumes.moves(), clock::nanos)
-                        ::run);
-        logUp(self, rdmaPortals);
+                security,
+                base.descriptors.apiConnections());
     }
 
     private void logUp(ProcessId self, List<String> rdmaPortals) {
@@ -486,26 +531,6 @@ public final class NodeAssembly implements AutoCloseable {
                         .map(n -> ", NVMe on " + String.join(" and ", texts(n.queues())))
                         .orElse(""),
                 rdmaPortals.isEmpty() ? "" : ", NVMe/RDMA on " + String.join(" and ", rdmaPortals));
-    }
-
-    private void startBackups(
-            ProcessId self,
-            MetadataClient metadata,
-            Repositories repositories,
-            ReplicationNode groups,
-            VolumeNode volumes,
-            Shard shard) {
-        var contents =
-                new SnapshotContents(
-                        new ControlAccess(metadata, env),
-                        groups,
-                        new TransferThrottle(groups::areHostsWaiting, env.clock()));
-        BackupWorkers workers =
-                opened(
-                        "backup workers",
-                        new BackupWorkers(self, metadata, repositories, contents, env, tasks));
-        opened("backup assignments", metadata.watch(shard, workers::onState)::run);
-        run(new BackupScheduler(metadata, volumes.snapshots(), groups::isReachable, env).task());
     }
 
     private static StallDetector stallDetector(
@@ -639,7 +664,8 @@ public final class NodeAssembly implements AutoCloseable {
 
     private void startApi(
             Repositories repositories,
-            Local local,
+            LocalNode local,
+            HistoryStore history,
             MetadataClient metadata,
             Optional<ApiSecurity> security,
             int connectionsMax) {
@@ -666,13 +692,20 @@ public final class NodeAssembly implements AutoCloseable {
         } catch (IllegalStateException e) {
             throw OperatorException.start(String.valueOf(e.getMessage()), e);
         }
-        run(operations.eventRecorder.task());
-        run(operations.sampler.task(local.historyStore()::add));
-        operations.notifier.load(configuration.metadataDirectory().resolve("notifications"));
-        run(operations.notifier.task());
-        opened("mirror peers", operations.mirrorServices.peers());
-        run(new MirrorWorkers(operations.mirrorServices, local, tasks).task());
-        run(new OwnerBalancer(metadata, peers, local.moves(), local::links, clock).task());
+        run(operations.monitoring.eventRecorder.task());
+        run(operations.monitoring.sampler.task(history::add));
+        operations.monitoring.notifier.load(
+                configuration.metadataDirectory().resolve("notifications"));
+        run(operations.monitoring.notifier.task());
+        opened("mirror peers", operations.mirroring.mirrorServices.peers());
+        run(
+                new MirrorWorkers(
+                                operations.mirroring.mirrorServices,
+                                local.self(),
+                                local.status(),
+                                tasks)
+                        .task());
+        run(new OwnerBalancer(metadata, peers, local.moves(), local.status()::links, clock).task());
     }
 
     private Targets startTargets(DataPath path, DescriptorBudget descriptors) {
@@ -697,39 +730,12 @@ public final class NodeAssembly implements AutoCloseable {
         }
     }
 
-    private record Targets(Optional<IscsiTarget> iscsi, Optional<NvmeTarget> nvme) {}
-
-    private record Local(
-            ProcessId self,
-            Clock clock,
-            VolumeNode volumes,
-            ReplicationNode groups,
-            MetadataServer server,
-            VoterLoop votes,
-            StallWatchdog stalls,
-            TcpTransport transport,
-            String targetName,
-            String subsystemNqn,
-            Targets targets,
-            DeviceSet deviceSet,
-            Registration registration,
-            KeyRing keyRing,
-            int nearlyFullPercent,
-            UsageRecorder usage,
-            HistoryStore historyStore,
-            RebuildMeter rebuilds,
-            Metrics registry,
-            ImportWriter importWriter,
-            DiskMonitor diskMonitor,
-            LocalHealth health)
-            implements LocalNode {
-        @Override
-        public List<AssociationId> associations(HostProtocol protocol) {
+    private record Targets(Optional<IscsiTarget> iscsi, Optional<NvmeTarget> nvme) {
+        List<AssociationId> associations(HostProtocol protocol) {
             return switch (protocol) {
-                case ISCSI -> targets.iscsi().map(IscsiTarget::associations).orElse(List.of());
-                case NVME -> targets.nvme().map(Local::tcpAssociations).orElse(List.of());
-                case NVME_RDMA ->
-                        targets.nvme().map(NvmeTarget::rdmaAssociations).orElse(List.of());
+                case ISCSI -> iscsi.map(IscsiTarget::associations).orElse(List.of());
+                case NVME -> nvme.map(Targets::tcpAssociations).orElse(List.of());
+                case NVME_RDMA -> nvme.map(NvmeTarget::rdmaAssociations).orElse(List.of());
             };
         }
 
@@ -737,145 +743,6 @@ public final class NodeAssembly implements AutoCloseable {
             List<AssociationId> tcp = new ArrayList<>(target.associations());
             tcp.removeAll(Set.copyOf(target.rdmaAssociations()));
             return tcp;
-        }
-
-        @Override
-        public List<LocalDevice> devices() {
-            return deviceSet.all();
-        }
-
-        @Override
-        public List<ChunkDevice> replicaDevices() {
-            return groups.devices();
-        }
-
-        @Override
-        public DeviceId replace(DeviceId failed, boolean mayBeLastCopy) {
-            ChunkDevice device = deviceSet.replace(failed, mayBeLastCopy);
-            add(device);
-            deviceSet.formatPartsBeside(device.id()).forEach(this::add);
-            return device.id();
-        }
-
-        private void add(ChunkDevice device) {
-            registration.updateDevices(deviceSet.capacities());
-            groups.addDevice(device);
-            registry.add(device);
-        }
-
-        @Override
-        public boolean isReady() {
-            return volumes.service().isReady();
-        }
-
-        @Override
-        public List<String> stalled() {
-            return stalls.stalled();
-        }
-
-        @Override
-        public List<LinkStatus> dataLinks() {
-            return transport.links();
-        }
-
-        @Override
-        public long term() {
-            return server.status().term();
-        }
-
-        @Override
-        public VolumeMoves moves() {
-            return volumes.moves();
-        }
-
-        @Override
-        public HostFencing fencing() {
-            return volumes.fencing();
-        }
-
-        @Override
-        public VolumeSnapshots snapshots() {
-            return volumes.snapshots();
-        }
-
-        @Override
-        public long clockNanos() {
-            return clock.nanos();
-        }
-
-        @Override
-        public boolean canVote() {
-            return server.status().canVote();
-        }
-
-        @Override
-        public Set<NodeId> voters() {
-            return server.status().voters().stream().map(Voter::node).collect(Collectors.toSet());
-        }
-
-        @Override
-        public CompletableFuture<Void> takeOut(NodeId node) {
-            return votes.remove(node);
-        }
-
-        @Override
-        public ReplicationCounters groupCounters() {
-            return groups.counters();
-        }
-
-        @Override
-        public List<Schemas.Disk> disks(DeviceId device) {
-            return diskMonitor.disks(device);
-        }
-
-        @Override
-        public boolean hasHeartbeat(ProcessId process, Duration within) {
-            return groups.isReachable(process, within.toNanos());
-        }
-
-        @Override
-        public Links links() {
-            return groups.links();
-        }
-
-        @Override
-        public SortedMap<Integer, EncodedSpace> encodedSpace() {
-            return groups.encodedSpace();
-        }
-
-        @Override
-        public List<ScrubStatus> scrubs() {
-            return groups.scrubs();
-        }
-
-        @Override
-        public LocalKeys keys() {
-            return keyRing.read();
-        }
-
-        @Override
-        public Growth growth() {
-            return usage.growth();
-        }
-
-        @Override
-        public Schemas.LocalHistory history(HistoryQuery query) {
-            return historyStore.read(query);
-        }
-
-        @Override
-        public Optional<Schemas.Copying> copying() {
-            return rebuilds.current();
-        }
-
-        @Override
-        public List<Condition> conditions() {
-            return health.conditions();
-        }
-
-        @Override
-        public String metrics() {
-            return registry.scrape();
         }
     }
 

@@ -36,7 +36,7 @@ final class ScratchLoad {
     }
 
     /**
-     * Runs rounds around the restart of a node. The real node catches up first of all, and compiled
+     * Runs rounds around the restart of a node. The real node begins with a catch-up, and compiled
      * code is discarded when it reaches a branch that was never taken before.
      */
     void runWithRestart() throws IOException, InterruptedException {

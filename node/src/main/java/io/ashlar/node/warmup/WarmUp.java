@@ -66,7 +66,7 @@ public final class WarmUp implements AutoCloseable {
     /** Call it before the groups start. */
     public WarmUp start() {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-            // If the warm-up itself ended the last process, it must not end every one.
+            // If the warm-up crashed the last process, skip it, to avoid a crash loop.
             LOG.info("no warm-up, because the previous process ended during its own");
             deleteDirectory();
         } else if (configuration.warmUp().isPositive()) {

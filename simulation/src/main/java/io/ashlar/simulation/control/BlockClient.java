@@ -60,7 +60,7 @@ final class BlockClient {
         path.shard.execute(() ->
                 node.volumes()
                         .associate(
-                                new AssociationId(name, name, node.self().node()),
+                                new AssociationId(name, name, node.process().id().node()),
                                 event -> {
                                     if (event instanceof AssociationEvent.MustClose) {
                                         paths.remove(node.process(), path);

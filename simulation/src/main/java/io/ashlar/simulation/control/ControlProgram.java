@@ -7,6 +7,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.WallClock;
 import io.ashlar.common.crypt.Nonces;
 import io.ashlar.common.data.Payload;
+import io.ashlar.control.LocalNode;
 import io.ashlar.control.Operations;
 import io.ashlar.control.backups.BackupScheduler;
 import io.ashlar.control.backups.BackupWorkers;
@@ -161,7 +162,7 @@ final class ControlProgram implements NodeProgram {
                         process.clock(),
                         process.shard("imports"),
                         groups::areHostsWaiting);
-        var local =
+        var node =
                 new SimLocalNode(
                         process,
                         metadata,
@@ -171,6 +172,7 @@ final class ControlProgram implements NodeProgram {
                         mutant == ControlMutant.WRITE_UNCHECKED
                                 ? new UncheckedWriter(imports)
                                 : imports);
+        LocalNode local = node.parts();
         var operations =
                 new Operations(
                         new ControlAccess(metadata, base.env),
@@ -179,13 +181,13 @@ final class ControlProgram implements NodeProgram {
                         connectors.apply(base.scheduler),
                         base.repositories,
                         Optional.empty());
-        nodes.put(process.id().node(), new Node(local, base.scheduler, operations));
+        nodes.put(process.id().node(), new Node(node, base.scheduler, operations));
 
         var tasks = new TaskRunner(base.scheduler);
         SnapshotContents contents =
                 mutant == ControlMutant.WRONG_BASE
                         ? withWrongBase(operations)
-                        : operations.contents;
+                        : operations.storage.contents;
         var workers =
                 new BackupWorkers(
                         process.id(),
@@ -203,7 +205,13 @@ final class ControlProgram implements NodeProgram {
                 new BackupScheduler(metadata, local.snapshots(), groups::isReachable, base.env)
                         .task());
         tasks.start(new SnapshotScheduler(metadata, local.snapshots(), base.env::millis).task());
-        tasks.start(new MirrorWorkers(operations.mirrorServices, local, tasks).task());
+        tasks.start(
+                new MirrorWorkers(
+                                operations.mirroring.mirrorServices,
+                                local.self(),
+                                local.status(),
+                                tasks)
+                        .task());
         return program;
     }
 
@@ -257,8 +265,10 @@ final class ControlProgram implements NodeProgram {
             Map<NodeId, Schemas.Local> answers = new TreeMap<>();
             for (NodeRecord record : asked) {
                 Node node = nodes.get(record.id());
-                if (node != null && node.isRunning() && own.isReachable(node.local.self())) {
-                    answers.put(record.id(), node.operations.cluster.local());
+                if (node != null
+                        && node.isRunning()
+                        && own.isReachable(node.local.process().id())) {
+                    answers.put(record.id(), node.operations.cluster.status.local());
                 }
             }
             return answers;

@@ -92,7 +92,7 @@ final class HostileAdministrator {
                             "create volume",
                             other,
                             api ->
-                                    api.volumes.create(
+                                    api.storage.volumes.create(
                                             of(
                                                     Schemas.CreateVolume.class,
                                                     "'name':'%s','bytes':%s,'pool':'%s','chunkBytes':65536",
@@ -103,34 +103,38 @@ final class HostileAdministrator {
                     send(
                             "delete volume",
                             volume,
-                            api -> api.volumes.delete(volume, flag, bytes % 3 == 0, false));
+                            api -> api.storage.volumes.delete(volume, flag, bytes % 3 == 0, false));
             case 2 ->
                     send(
                             "rename volume",
                             volume,
-                            api -> api.volumes.rename(volume, new Schemas.RenameVolume(other)));
+                            api ->
+                                    api.storage.volumes.rename(
+                                            volume, new Schemas.RenameVolume(other)));
             case 3 ->
                     send(
                             "resize volume",
                             volume,
                             api ->
-                                    api.resizes.resize(
+                                    api.storage.resizes.resize(
                                             volume,
                                             new Schemas.ResizeVolume(
                                                     null, (long) bytes, flag, flag),
                                             () -> false));
-            case 4 -> send("purge volume", other, api -> api.trash.purge(other));
+            case 4 -> send("purge volume", other, api -> api.storage.trash.purge(other));
             case 5 ->
                     send(
                             "restore volume",
                             other,
-                            api -> api.trash.restore(other, new Schemas.RestoreVolume(null)));
+                            api ->
+                                    api.storage.trash.restore(
+                                            other, new Schemas.RestoreVolume(null)));
             case 6 ->
                     send(
                             "clone volume",
                             volume,
                             api ->
-                                    api.clones.clone(
+                                    api.storage.clones.clone(
                                             volume,
                                             null,
                                             of(Schemas.CloneVolume.class, "'name':'%s'", other)));
@@ -139,7 +143,7 @@ final class HostileAdministrator {
                             "flatten volume",
                             volume,
                             api ->
-                                    api.jobs.start(
+                                    api.cluster.jobs.start(
                                             new Schemas.StartJob(
                                                     "FLATTEN", null, volume, null, null)));
             case 8 -> move(volume, pool);
@@ -147,13 +151,13 @@ final class HostileAdministrator {
                     send(
                             "change owner",
                             volume,
-                            api -> api.owners.move(volume, new Schemas.MoveVolume(node)));
+                            api -> api.storage.owners.move(volume, new Schemas.MoveVolume(node)));
             case 10 ->
                     send(
                             "limit volume",
                             volume,
                             api ->
-                                    api.qos.limitVolume(
+                                    api.storage.qos.limitVolume(
                                             volume,
                                             of(
                                                     Schemas.Qos.class,
@@ -164,7 +168,7 @@ final class HostileAdministrator {
                             "set durability",
                             volume,
                             api ->
-                                    api.durability.set(
+                                    api.storage.durability.set(
                                             volume,
                                             new Schemas.VolumeSettings(
                                                     flag ? "sync" : "replicated")));
@@ -173,13 +177,13 @@ final class HostileAdministrator {
                             "label volume",
                             volume,
                             api ->
-                                    api.volumes.label(
+                                    api.storage.volumes.label(
                                             volume,
                                             of(
                                                     Schemas.LabelVolume.class,
                                                     "'labels':{'tier':'%s'}",
                                                     flag)));
-            case 13 -> send("cancel import", volume, api -> api.imports.cancel(volume));
+            case 13 -> send("cancel import", volume, api -> api.storage.imports.cancel(volume));
             default -> unmap(volume);
         }
     }
@@ -196,13 +200,13 @@ final class HostileAdministrator {
                     send(
                             "delete snapshot",
                             snapshot,
-                            api -> api.snapshots.delete(volume, snapshot, flag));
+                            api -> api.storage.snapshots.delete(volume, snapshot, flag));
             case 4 ->
                     send(
                             "rename snapshot",
                             snapshot,
                             api ->
-                                    api.snapshots.change(
+                                    api.storage.snapshots.change(
                                             volume,
                                             snapshot,
                                             new Schemas.ChangeSnapshot(name, null)));
@@ -211,7 +215,7 @@ final class HostileAdministrator {
                             "protect snapshot",
                             snapshot,
                             api ->
-                                    api.snapshots.change(
+                                    api.storage.snapshots.change(
                                             volume,
                                             snapshot,
                                             new Schemas.ChangeSnapshot(null, flag)));
@@ -220,7 +224,7 @@ final class HostileAdministrator {
                             "lock snapshot",
                             snapshot,
                             api ->
-                                    api.snapshots.lock(
+                                    api.storage.snapshots.lock(
                                             volume,
                                             snapshot,
                                             new Schemas.LockSnapshot(seconds, null)));
@@ -229,7 +233,7 @@ final class HostileAdministrator {
                             "label snapshot",
                             snapshot,
                             api ->
-                                    api.snapshots.label(
+                                    api.storage.snapshots.label(
                                             volume,
                                             snapshot,
                                             of(
@@ -242,7 +246,7 @@ final class HostileAdministrator {
                             "clone snapshot",
                             snapshot,
                             api ->
-                                    api.clones.clone(
+                                    api.storage.clones.clone(
                                             volume,
                                             snapshot,
                                             of(Schemas.CloneVolume.class, "'name':'%s'", clone)));
@@ -251,7 +255,7 @@ final class HostileAdministrator {
                             "roll back",
                             snapshot,
                             api ->
-                                    api.snapshots.rollBack(
+                                    api.storage.snapshots.rollBack(
                                             volume,
                                             snapshot,
                                             of(Schemas.RollBack.class, "'discard':%s", flag)));
@@ -271,14 +275,14 @@ final class HostileAdministrator {
                     send(
                             "replace node",
                             node,
-                            api -> api.nodes.replace(node, new Schemas.ReplaceNode(other)));
-            case 5 -> send("remove node", node, api -> api.nodes.remove(node, flag));
+                            api -> api.cluster.nodes.replace(node, new Schemas.ReplaceNode(other)));
+            case 5 -> send("remove node", node, api -> api.cluster.nodes.remove(node, flag));
             case 6 ->
                     send(
                             "set node",
                             node,
                             api ->
-                                    api.nodes.set(
+                                    api.cluster.nodes.set(
                                             node,
                                             of(
                                                     Schemas.NodeSettings.class,
@@ -290,7 +294,7 @@ final class HostileAdministrator {
                             "drain device",
                             node,
                             api ->
-                                    api.devices.setState(
+                                    api.cluster.devices.setState(
                                             node,
                                             device,
                                             new Schemas.DeviceState(flag ? "DRAINING" : "ACTIVE")));
@@ -299,14 +303,14 @@ final class HostileAdministrator {
                             "set voters",
                             number,
                             api ->
-                                    api.settings.change(
+                                    api.cluster.settings.change(
                                             of(Schemas.Settings.class, "'voters':%s", number)));
             default ->
                     send(
                             "change settings",
                             number,
                             api ->
-                                    api.settings.change(
+                                    api.cluster.settings.change(
                                             of(
                                                     Schemas.Settings.class,
                                                     "'awaySeconds':%s,'rebalance':%s,'trashSeconds':%s",
@@ -320,13 +324,13 @@ final class HostileAdministrator {
         int replicas = pick(1, 2, 3, 3, 4);
         switch (random.nextInt(6)) {
             case 0 -> createPool(pool, replicas);
-            case 1 -> send("delete pool", pool, api -> api.pools.delete(pool));
+            case 1 -> send("delete pool", pool, api -> api.cluster.pools.delete(pool));
             case 2, 3 ->
                     send(
                             "set replicas",
                             pool,
                             api ->
-                                    api.pools.set(
+                                    api.cluster.pools.set(
                                             pool,
                                             of(
                                                     Schemas.PoolSettings.class,
@@ -337,7 +341,7 @@ final class HostileAdministrator {
                             "set code",
                             pool,
                             api ->
-                                    api.pools.set(
+                                    api.cluster.pools.set(
                                             pool,
                                             of(
                                                     Schemas.PoolSettings.class,
@@ -347,7 +351,7 @@ final class HostileAdministrator {
                             "split pool",
                             pool,
                             api ->
-                                    api.pools.set(
+                                    api.cluster.pools.set(
                                             pool,
                                             of(Schemas.PoolSettings.class, "'placementGroups':4")));
         }
@@ -360,11 +364,13 @@ final class HostileAdministrator {
             send(
                     "start job",
                     kind,
-                    api -> api.jobs.start(new Schemas.StartJob(kind, null, null, null, null)));
+                    api ->
+                            api.cluster.jobs.start(
+                                    new Schemas.StartJob(kind, null, null, null, null)));
         } else {
             String id = Long.toString(random.pick(open).id());
             var wish = random.pick(List.of(JobCommand.ChangeJob.Wish.values()));
-            send(wish + " job", id, api -> api.jobs.change(id, wish));
+            send(wish + " job", id, api -> api.cluster.jobs.change(id, wish));
         }
     }
 
@@ -378,7 +384,7 @@ final class HostileAdministrator {
                             "set policy",
                             policy,
                             api ->
-                                    api.policies.set(
+                                    api.backup.policies.set(
                                             policy,
                                             of(
                                                     Schemas.SetBackupPolicy.class,
@@ -386,65 +392,73 @@ final class HostileAdministrator {
                                                     repository,
                                                     volume,
                                                     keep)));
-            case 1 -> send("delete policy", policy, api -> api.policies.delete(policy));
+            case 1 -> send("delete policy", policy, api -> api.backup.policies.delete(policy));
             case 2 ->
                     send(
                             "delete repository",
                             repository,
-                            api -> api.repositories.delete(repository));
+                            api -> api.backup.repositories.delete(repository));
             case 3 ->
                     send(
                             "delete backups",
                             repository,
                             api ->
-                                    api.backups
+                                    api.backup
+                                            .backups
                                             .backups(repository)
                                             .forEach(backup ->
-                                                    api.backups.deleteBackup(
+                                                    api.backup.backups.deleteBackup(
                                                             repository, backup.id(), true)));
             case 4 ->
                     send(
                             "delete series",
                             repository,
                             api ->
-                                    api.backups
+                                    api.backup
+                                            .backups
                                             .series(repository)
                                             .forEach(series ->
-                                                    api.backups.deleteSeries(
+                                                    api.backup.backups.deleteSeries(
                                                             repository,
                                                             series.id().toString(),
                                                             true)));
-            case 5 -> send("prune", repository, api -> api.backups.prune(repository));
-            case 6 -> send("verify backups", policy, api -> api.policies.verify(policy));
-            default -> send("back up", policy, api -> api.policies.run(policy));
+            case 5 -> send("prune", repository, api -> api.backup.backups.prune(repository));
+            case 6 -> send("verify backups", policy, api -> api.backup.policies.verify(policy));
+            default -> send("back up", policy, api -> api.backup.policies.run(policy));
         }
     }
 
     private void changeMirror(String mirror) {
         boolean flag = random.chance(0.5);
         switch (random.nextInt(12)) {
-            case 0 -> send("delete mirror", mirror, api -> api.mirrors.delete(mirror, flag));
-            case 1 -> send("fail over", mirror, api -> api.mirrors.failOver(mirror));
-            case 2 -> send("promote", mirror, api -> api.mirrors.promote(mirror, flag));
-            case 3, 4 -> send("resync", mirror, api -> api.mirrors.resync(mirror));
+            case 0 ->
+                    send(
+                            "delete mirror",
+                            mirror,
+                            api -> api.mirroring.mirrors.delete(mirror, flag));
+            case 1 -> send("fail over", mirror, api -> api.mirroring.mirrors.failOver(mirror));
+            case 2 -> send("promote", mirror, api -> api.mirroring.mirrors.promote(mirror, flag));
+            case 3, 4 -> send("resync", mirror, api -> api.mirroring.mirrors.resync(mirror));
             case 5 ->
                     send(
                             "rehearse",
                             mirror,
-                            api -> api.mirrors.rehearse(mirror, new Schemas.RehearseMirror(null)));
+                            api ->
+                                    api.mirroring.mirrors.rehearse(
+                                            mirror, new Schemas.RehearseMirror(null)));
             case 6, 7, 8 ->
                     send(
                             "set mirror",
                             mirror,
                             api ->
-                                    api.mirrors.set(
+                                    api.mirroring.mirrors.set(
                                             mirror,
                                             of(
                                                     Schemas.SetMirror.class,
                                                     "'paused':%s,'snapshots':%s",
                                                     flag,
                                                     !flag)));
-            default -> send("sync", mirror, api -> api.mirrors.sync(mirror));
+            default -> send("sync", mirror, api -> api.mirroring.mirrors.sync(mirror));
         }
     }
 
@@ -463,7 +477,7 @@ final class HostileAdministrator {
                             "set schedule",
                             schedule,
                             api ->
-                                    api.schedules.set(
+                                    api.storage.schedules.set(
                                             schedule,
                                             of(
                                                     Schemas.SetSchedule.class,
@@ -471,13 +485,17 @@ final class HostileAdministrator {
                                                     volumes,
                                                     number + 1,
                                                     seconds)));
-            case 2 -> send("delete schedule", schedule, api -> api.schedules.delete(schedule));
+            case 2 ->
+                    send(
+                            "delete schedule",
+                            schedule,
+                            api -> api.storage.schedules.delete(schedule));
             case 3 ->
                     send(
                             "set lock",
                             seconds,
                             api ->
-                                    api.locks.set(
+                                    api.access.locks.set(
                                             of(
                                                     Schemas.SetLocks.class,
                                                     "'%s':%s",
@@ -489,20 +507,20 @@ final class HostileAdministrator {
                             "set quotas",
                             number,
                             api ->
-                                    api.projects.setQuotas(
+                                    api.access.projects.setQuotas(
                                             Tenant.PROJECT,
                                             of(Schemas.Quotas.class, "'snapshots':%s", number)));
             case 6 ->
                     send(
                             "delete project",
                             Tenant.PROJECT,
-                            api -> api.projects.delete(Tenant.PROJECT));
+                            api -> api.access.projects.delete(Tenant.PROJECT));
             default ->
                     send(
                             "mute",
                             code,
                             api ->
-                                    api.health.mute(
+                                    api.monitoring.health.mute(
                                             code, new Schemas.SetMute(null, (long) YEAR_SECONDS)));
         }
     }
@@ -525,10 +543,10 @@ final class HostileAdministrator {
                             .forEach(minutes -> take(volume, nameOfRun(minutes)));
             case 2 -> {
                 for (int i = 0; i < 4; i++) {
-                    send("back up", Operator.NAME, api -> api.policies.run(Operator.NAME));
+                    send("back up", Operator.NAME, api -> api.backup.policies.run(Operator.NAME));
                     scheduler.pause(3 * SimWorld.SECOND);
                 }
-                send("prune", Operator.NAME, api -> api.backups.prune(Operator.NAME));
+                send("prune", Operator.NAME, api -> api.backup.backups.prune(Operator.NAME));
             }
             default -> beginImport(volume);
         }
@@ -543,18 +561,18 @@ final class HostileAdministrator {
                 "begin import",
                 volume,
                 api ->
-                        api.imports.begin(
+                        api.storage.imports.begin(
                                 volume,
                                 of(
                                         Schemas.BeginImport.class,
                                         "'stream':'%s','bytes':%s,'base':'%s'",
                                         stream,
-                                        api.volumes.show(volume).bytes(),
-                                        api.snapshots.show(volume, base).id())));
+                                        api.storage.volumes.show(volume).bytes(),
+                                        api.storage.snapshots.show(volume, base).id())));
     }
 
     private void unmap(String volume) {
-        send("unmap volume", volume, api -> api.hosts.unmapFromEvery(volume));
+        send("unmap volume", volume, api -> api.storage.hosts.unmapFromEvery(volume));
     }
 
     private void take(String volume, String name) {
@@ -562,7 +580,7 @@ final class HostileAdministrator {
                 "take snapshot",
                 name,
                 api ->
-                        api.snapshots.createOrFind(
+                        api.storage.snapshots.createOrFind(
                                 new Schemas.CreateSnapshot(List.of(volume), name, null, null)));
     }
 
@@ -570,7 +588,9 @@ final class HostileAdministrator {
         send(
                 "move volume",
                 volume + " to " + pool,
-                api -> api.jobs.start(new Schemas.StartJob("MOVE_POOL", null, volume, null, pool)));
+                api ->
+                        api.cluster.jobs.start(
+                                new Schemas.StartJob("MOVE_POOL", null, volume, null, pool)));
     }
 
     private void setState(NodeId node, String state) {
@@ -578,7 +598,7 @@ final class HostileAdministrator {
                 "make " + state,
                 node,
                 api ->
-                        api.nodes.setState(
+                        api.cluster.nodes.setState(
                                 Integer.toString(node.value()), new Schemas.NodeState(state)));
     }
 
@@ -587,7 +607,7 @@ final class HostileAdministrator {
                 "create pool",
                 pool,
                 api ->
-                        api.pools.create(
+                        api.cluster.pools.create(
                                 of(
                                         Schemas.CreatePool.class,
                                         "'name':'%s','placementGroups':2,'replicas':%s,'inSyncMin':1",

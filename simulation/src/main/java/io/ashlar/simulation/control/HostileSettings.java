@@ -42,35 +42,36 @@ final class HostileSettings {
     /** No channel is used, since the simulation runs no notifier. */
     private static List<Request> ofAccess(boolean flag, String removedPeer) {
         return List.of(
-                new Request("rotate keys", api -> api.keys.rotate()),
+                new Request("rotate keys", api -> api.access.keys.rotate()),
                 new Request(
                         "set channel",
                         api ->
-                                api.channels.set(
+                                api.monitoring.channels.set(
                                         NAME,
                                         of(
                                                 Schemas.SetChannel.class,
                                                 "'urlSecret':'http://127.0.0.1/%s'",
                                                 flag))),
-                new Request("delete channel", api -> api.channels.delete(NAME)),
+                new Request("delete channel", api -> api.monitoring.channels.delete(NAME)),
                 new Request(
                         "invite peer",
                         api ->
-                                api.pairing.invite(
+                                api.mirroring.pairing.invite(
                                         flag ? Operator.PEER : NAME, new Schemas.InvitePeer(null))),
-                new Request("remove peer", api -> api.pairing.remove(removedPeer, true)),
+                new Request("remove peer", api -> api.mirroring.pairing.remove(removedPeer, true)),
                 new Request(
                         "create project",
                         api ->
-                                api.projects.create(
+                                api.access.projects.create(
                                         of(Schemas.CreateProject.class, "'name':'%s'", NAME))),
                 new Request(
                         "cancel change",
                         api ->
-                                api.locks.show().changes().stream()
+                                api.access.locks.show().changes().stream()
                                         .limit(1)
                                         .forEach(change ->
-                                                api.locks.cancel(Long.toString(change.id())))));
+                                                api.access.locks.cancel(
+                                                        Long.toString(change.id())))));
     }
 
     private static List<Request> ofHosts(String volume, String mapped, boolean isReadOnly) {
@@ -79,13 +80,15 @@ final class HostileSettings {
                 new Request(
                         "map to host",
                         api -> {
-                            api.hosts.create(new Schemas.CreateHost(HOST));
-                            api.hosts.map(HOST, mapped, mode);
+                            api.storage.hosts.create(new Schemas.CreateHost(HOST));
+                            api.storage.hosts.map(HOST, mapped, mode);
                         }),
-                new Request("unmap from host", api -> api.hosts.unmap(HOST, volume)),
-                new Request("map to every host", api -> api.hosts.mapToEvery(mapped, mode)),
-                new Request("delete host", api -> api.hosts.delete(HOST)),
-                new Request("clear reservations", api -> api.volumes.clearReservations(volume)));
+                new Request("unmap from host", api -> api.storage.hosts.unmap(HOST, volume)),
+                new Request("map to every host", api -> api.storage.hosts.mapToEvery(mapped, mode)),
+                new Request("delete host", api -> api.storage.hosts.delete(HOST)),
+                new Request(
+                        "clear reservations",
+                        api -> api.storage.volumes.clearReservations(volume)));
     }
 
     private static List<Request> ofLayouts(Site site, SimRandom random, String pool, boolean flag) {
@@ -97,10 +100,10 @@ final class HostileSettings {
                 new Request(
                         "set sites",
                         api ->
-                                api.cluster.nodes().stream()
+                                api.cluster.status.nodes().stream()
                                         .filter(each -> flag || each.id() == id.value())
                                         .forEach(each ->
-                                                api.nodes.set(
+                                                api.cluster.nodes.set(
                                                         Integer.toString(each.id()),
                                                         new Schemas.NodeSettings(
                                                                 null,
@@ -109,12 +112,12 @@ final class HostileSettings {
                 new Request(
                         "set class",
                         api ->
-                                api.devices.set(
+                                api.cluster.devices.set(
                                         node, device, new Schemas.DeviceSettings(deviceClass))),
                 new Request(
                         "prefer site",
                         api ->
-                                api.settings.change(
+                                api.cluster.settings.change(
                                         of(
                                                 Schemas.Settings.class,
                                                 "'preferredSite':'%s'",
@@ -122,7 +125,7 @@ final class HostileSettings {
                 new Request(
                         "set failover",
                         api ->
-                                api.settings.change(
+                                api.cluster.settings.change(
                                         of(
                                                 Schemas.Settings.class,
                                                 "'failover':'%s'",
@@ -130,7 +133,7 @@ final class HostileSettings {
                 new Request(
                         "create pool in site",
                         api ->
-                                api.pools.create(
+                                api.cluster.pools.create(
                                         of(
                                                 Schemas.CreatePool.class,
                                                 "'name':'%s','placementGroups':2,'replicas':%s,'sites':['north']",
@@ -139,7 +142,7 @@ final class HostileSettings {
                 new Request(
                         "set layout",
                         api ->
-                                api.pools.set(
+                                api.cluster.pools.set(
                                         pool,
                                         of(
                                                 Schemas.PoolSettings.class,
@@ -148,7 +151,7 @@ final class HostileSettings {
                 new Request(
                         "compress pool",
                         api ->
-                                api.pools.set(
+                                api.cluster.pools.set(
                                         pool,
                                         of(
                                                 Schemas.PoolSettings.class,
@@ -161,36 +164,37 @@ final class HostileSettings {
                 new Request(
                         "use the trash",
                         api -> {
-                            api.settings.change(of(Schemas.Settings.class, "'trashSeconds':3600"));
-                            api.volumes.createOrFind(
+                            api.cluster.settings.change(
+                                    of(Schemas.Settings.class, "'trashSeconds':3600"));
+                            api.storage.volumes.createOrFind(
                                     of(
                                             Schemas.CreateVolume.class,
                                             "'name':'%s','bytes':65536,'chunkBytes':65536,'pool':'pool','existOk':true",
                                             NAME));
-                            api.volumes.delete(NAME, false, false, flag);
+                            api.storage.volumes.delete(NAME, false, false, flag);
                             if (flag) {
-                                api.trash.restore(NAME, new Schemas.RestoreVolume(null));
+                                api.storage.trash.restore(NAME, new Schemas.RestoreVolume(null));
                             } else {
-                                api.trash.purge(NAME);
+                                api.storage.trash.purge(NAME);
                             }
                         }),
                 new Request(
                         "limit pool",
                         api ->
-                                api.qos.limitPool(
+                                api.storage.qos.limitPool(
                                         pool,
                                         of(Schemas.Qos.class, "'iops':%s", flag ? 10 : 10_000))),
                 new Request(
                         "finish import",
                         api ->
-                                api.imports.finish(
+                                api.storage.imports.finish(
                                         volume,
                                         new Schemas.FinishImport(
                                                 streamOf(site, volume), NAME, new UUID(2, 2)))),
                 new Request(
                         "set repository",
                         api ->
-                                api.repositories.set(
+                                api.backup.repositories.set(
                                         Operator.NAME,
                                         of(
                                                 Schemas.SetBackupRepository.class,
@@ -200,10 +204,10 @@ final class HostileSettings {
                 new Request(
                         "restore",
                         api ->
-                                api.backups.backups(Operator.NAME).stream()
+                                api.backup.backups.backups(Operator.NAME).stream()
                                         .limit(1)
                                         .forEach(backup ->
-                                                api.restores.restore(
+                                                api.backup.restores.restore(
                                                         of(
                                                                 Schemas.RestoreBackup.class,
                                                                 "'repository':'%s','backup':'%s','suffix':'-%s','pool':'%s'",

@@ -192,7 +192,7 @@ public final class LockRun {
                 home,
                 "raise the quota",
                 api ->
-                        api.projects.setQuotas(
+                        api.access.projects.setQuotas(
                                 Tenant.PROJECT, of(Schemas.Quotas.class, "'snapshots':40")));
         setSchedule(home, TENANT_SCHEDULE, List.of(TENANT_VOLUME), 2);
         for (Site site : sites) {
@@ -211,7 +211,7 @@ public final class LockRun {
                 clients.pause(SimWorld.SECOND);
             }
         }
-        insist(home, "back up", api -> api.policies.run(Operator.NAME));
+        insist(home, "back up", api -> api.backup.policies.run(Operator.NAME));
         while (backups.isEmpty()) {
             noteBackups();
         }
@@ -255,7 +255,7 @@ public final class LockRun {
                 site,
                 "set schedule " + name,
                 api ->
-                        api.schedules.set(
+                        api.storage.schedules.set(
                                 name,
                                 new Schemas.SetSchedule(
                                         volumes, 60L, null, keep, LOCK_MINUTES * 60L)));
@@ -265,7 +265,9 @@ public final class LockRun {
         insist(
                 site,
                 "set the cluster lock",
-                api -> api.locks.set(new Schemas.SetLocks(null, seconds, null), Caller.UNKNOWN));
+                api ->
+                        api.access.locks.set(
+                                new Schemas.SetLocks(null, seconds, null), Caller.UNKNOWN));
     }
 
     private void write(BlockClient host) {
@@ -278,7 +280,9 @@ public final class LockRun {
     }
 
     private static List<String> backupIds(Operations api) {
-        return api.backups.backups(Operator.NAME).stream().map(Schemas.VolumeBackup::id).toList();
+        return api.backup.backups.backups(Operator.NAME).stream()
+                .map(Schemas.VolumeBackup::id)
+                .toList();
     }
 
     /** Reads the locked snapshots that were never read, or all of them. */
@@ -311,7 +315,7 @@ public final class LockRun {
                                 .layers()
                                 .snapshots()
                                 .get(locked.layer()));
-        return api.contents.read(locked.volume(), snapshot, 0, (int) snapshot.bytes());
+        return api.storage.contents.read(locked.volume(), snapshot, 0, (int) snapshot.bytes());
     }
 
     /** Follows "After an attack" in docs/security.md, but leaves the delayed changes. */
@@ -322,7 +326,7 @@ public final class LockRun {
                         site,
                         "uncordon " + node,
                         api ->
-                                api.nodes.setState(
+                                api.cluster.nodes.setState(
                                         Integer.toString(node.value()),
                                         new Schemas.NodeState("ACTIVE")));
             }
@@ -339,10 +343,10 @@ public final class LockRun {
                             VolumeRecord volume = state.volume(each.volume());
                             PoolMoves.of(state, volume.id())
                                     .ifPresent(job ->
-                                            api.jobs.change(
+                                            api.cluster.jobs.change(
                                                     Long.toString(job.id()),
                                                     JobCommand.ChangeJob.Wish.CANCEL));
-                            return api.clones.clone(
+                            return api.storage.clones.clone(
                                     volume.name(),
                                     Objects.requireNonNull(
                                                     volume.layers().snapshots().get(each.layer()))
@@ -378,7 +382,7 @@ public final class LockRun {
                 LockInvariants.BACKUPS,
                 "restore " + id,
                 api ->
-                        api.restores.restore(
+                        api.backup.restores.restore(
                                 of(
                                         Schemas.RestoreBackup.class,
                                         "'repository':'%s','backup':'%s','suffix':'-%s','pool':'%s'",

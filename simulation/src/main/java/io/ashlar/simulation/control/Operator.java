@@ -76,7 +76,9 @@ final class Operator {
                     scheduler,
                     "rename " + name,
                     state -> state.volumeNamed(name).isEmpty(),
-                    api -> api.volumes.rename(name, new Schemas.RenameVolume("own-" + name)));
+                    api ->
+                            api.storage.volumes.rename(
+                                    name, new Schemas.RenameVolume("own-" + name)));
         }
 
         home.ensure(
@@ -84,7 +86,7 @@ final class Operator {
                 "add the repository",
                 state -> state.backups().repositories().containsKey(NAME),
                 api ->
-                        api.repositories.set(
+                        api.backup.repositories.set(
                                 NAME,
                                 new Schemas.SetBackupRepository(
                                         "/backups",
@@ -105,7 +107,7 @@ final class Operator {
                 "set the policy",
                 state -> state.backups().policies().containsKey(NAME),
                 api ->
-                        api.policies.set(
+                        api.backup.policies.set(
                                 NAME,
                                 new Schemas.SetBackupPolicy(
                                         NAME,
@@ -126,7 +128,7 @@ final class Operator {
                 "set the schedule",
                 state -> state.schedules().containsKey(NAME),
                 api ->
-                        api.schedules.set(
+                        api.storage.schedules.set(
                                 NAME,
                                 new Schemas.SetSchedule(
                                         WriteHistory.VOLUMES, PERIOD_SECONDS, null, KEPT, null)));
@@ -134,20 +136,22 @@ final class Operator {
                 scheduler,
                 "create the project",
                 state -> state.projects().all().containsKey(Tenant.PROJECT),
-                api -> api.projects.create(Tenant.project()));
+                api -> api.access.projects.create(Tenant.project()));
         boolean isPaired = false;
         while (!isPaired) {
             isPaired =
                     remote.attempt(
                                     scheduler,
                                     "invite",
-                                    api -> api.pairing.invite(PEER, new Schemas.InvitePeer(null)))
+                                    api ->
+                                            api.mirroring.pairing.invite(
+                                                    PEER, new Schemas.InvitePeer(null)))
                             .flatMap(invitation ->
                                     home.attempt(
                                             scheduler,
                                             "pair",
                                             api ->
-                                                    api.pairing.add(
+                                                    api.mirroring.pairing.add(
                                                             PEER,
                                                             new Schemas.AddPeer(
                                                                     invitation.secret(), null))))
@@ -159,7 +163,7 @@ final class Operator {
                 "set the mirror",
                 state -> mirror(state).isPresent(),
                 api ->
-                        api.mirrors.set(
+                        api.mirroring.mirrors.set(
                                 NAME,
                                 new Schemas.SetMirror(
                                         PEER,
@@ -187,12 +191,19 @@ final class Operator {
     /** Sends one random request. */
     void step() {
         switch (random.nextInt(10)) {
-            case 0 -> source().attempt(scheduler, "fail over", api -> api.mirrors.failOver(NAME));
-            case 1 -> source().attempt(scheduler, "sync", api -> api.mirrors.sync(NAME));
+            case 0 ->
+                    source().attempt(
+                                    scheduler,
+                                    "fail over",
+                                    api -> api.mirroring.mirrors.failOver(NAME));
+            case 1 -> source().attempt(scheduler, "sync", api -> api.mirroring.mirrors.sync(NAME));
             case 2 ->
-                    home.attempt(scheduler, "verify the backups", api -> api.policies.verify(NAME));
-            case 3 -> home.attempt(scheduler, "prune", api -> api.backups.prune(NAME));
-            case 4, 5 -> home.attempt(scheduler, "back up", api -> api.policies.run(NAME));
+                    home.attempt(
+                            scheduler,
+                            "verify the backups",
+                            api -> api.backup.policies.verify(NAME));
+            case 3 -> home.attempt(scheduler, "prune", api -> api.backup.backups.prune(NAME));
+            case 4, 5 -> home.attempt(scheduler, "back up", api -> api.backup.policies.run(NAME));
             default ->
                     listBackups()
                             .filter(all -> !all.isEmpty())
@@ -206,7 +217,7 @@ final class Operator {
                 scheduler,
                 "list the backups",
                 api ->
-                        api.backups.backups(NAME).stream()
+                        api.backup.backups.backups(NAME).stream()
                                 .filter(backup -> !Boolean.TRUE.equals(backup.isDamaged()))
                                 .map(Schemas.VolumeBackup::id)
                                 .toList());
@@ -220,7 +231,7 @@ final class Operator {
                         scheduler,
                         "restore " + id,
                         api ->
-                                api.restores.restore(
+                                api.backup.restores.restore(
                                         new Schemas.RestoreBackup(
                                                 NAME, id, null, null, suffix, "pool", null)));
         fills.ifPresent(started -> {
@@ -286,7 +297,7 @@ final class Operator {
                     }
                     copies.put(
                             state.volume(id).name(),
-                            api.contents.read(id, snapshot, 0, WriteHistory.VOLUME_BYTES));
+                            api.storage.contents.read(id, snapshot, 0, WriteHistory.VOLUME_BYTES));
                 });
         return copies;
     }
@@ -305,7 +316,7 @@ final class Operator {
     /** Makes the first site the source again, which its policy and its schedule need. */
     void failBack() {
         while (mirror(home.state()).orElseThrow().role() != Mirror.Role.SOURCE) {
-            remote.attempt(scheduler, "fail back", api -> api.mirrors.failOver(NAME));
+            remote.attempt(scheduler, "fail back", api -> api.mirroring.mirrors.failOver(NAME));
             scheduler.pause(SimWorld.SECOND);
         }
     }
@@ -327,7 +338,7 @@ final class Operator {
                 scheduler,
                 "delete the policy",
                 state -> state.backups().policies().isEmpty(),
-                api -> api.policies.delete(NAME));
+                api -> api.backup.policies.delete(NAME));
         // A worker that is pruning notices the deletion in this time.
         scheduler.pause(5 * SimWorld.SECOND);
         List<String> ids =
@@ -359,7 +370,7 @@ final class Operator {
                 scheduler,
                 "delete the schedule",
                 state -> state.schedules().isEmpty(),
-                api -> api.schedules.delete(NAME));
+                api -> api.storage.schedules.delete(NAME));
     }
 
     /** Deletes the mirror, and resumes the tenant's jobs. */
@@ -369,7 +380,7 @@ final class Operator {
                     scheduler,
                     "delete the mirror",
                     state -> mirror(state).isEmpty(),
-                    api -> api.mirrors.delete(NAME, true));
+                    api -> api.mirroring.mirrors.delete(NAME, true));
         }
         home.ensure(
                 scheduler,
@@ -381,7 +392,7 @@ final class Operator {
                                 .jobs()
                                 .open()
                                 .forEach(job ->
-                                        api.jobs.change(
+                                        api.cluster.jobs.change(
                                                 Long.toString(job.id()),
                                                 JobCommand.ChangeJob.Wish.RESUME)));
     }

@@ -6,15 +6,16 @@ import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.control.LocalNode;
 import io.ashlar.control.core.Growth;
-import io.ashlar.control.core.HistoryQuery;
 import io.ashlar.control.core.ImportWriter;
 import io.ashlar.control.core.LocalDevice;
+import io.ashlar.control.core.LocalDevices;
 import io.ashlar.control.core.LocalKeys;
-import io.ashlar.control.core.LocalNode;
+import io.ashlar.control.core.LocalRaft;
+import io.ashlar.control.core.LocalStatus;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.replication.EncodedSpace;
-import io.ashlar.replication.ReplicationCounters;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.service.ReplicationNode;
 import io.ashlar.replication.transport.LinkStatus;
@@ -22,12 +23,7 @@ import io.ashlar.simulation.NodeProgram;
 import io.ashlar.simulation.world.SimKeys;
 import io.ashlar.simulation.world.SimMetadata;
 import io.ashlar.simulation.world.SimProcess;
-import io.ashlar.volume.AssociationId;
-import io.ashlar.volume.HostFencing;
-import io.ashlar.volume.HostProtocol;
-import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeService;
-import io.ashlar.volume.VolumeSnapshots;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,14 +39,29 @@ record SimLocalNode(
         ReplicationNode groups,
         VolumeService volumes,
         ImportWriter importWriter)
-        implements LocalNode {
-    private static UnsupportedOperationException notSimulated() {
-        return new UnsupportedOperationException("not simulated");
+        implements LocalRaft, LocalDevices, LocalStatus {
+
+    LocalNode parts() {
+        return new LocalNode(
+                process.id(),
+                process.clock(),
+                this,
+                this,
+                this,
+                () -> new LocalKeys(SimKeys.CLUSTER, Optional.empty()),
+                program.moves().orElseThrow(),
+                program.snapshots().orElseThrow(),
+                program.fencing().orElseThrow(),
+                importWriter,
+                groups,
+                groups.counters(),
+                _ -> List.of(),
+                _ -> new Schemas.LocalHistory(List.of(), null),
+                () -> "");
     }
 
-    @Override
-    public ProcessId self() {
-        return process.id();
+    private static UnsupportedOperationException notSimulated() {
+        return new UnsupportedOperationException("not simulated");
     }
 
     @Override
@@ -74,7 +85,7 @@ record SimLocalNode(
     }
 
     @Override
-    public List<LocalDevice> devices() {
+    public List<LocalDevice> all() {
         return List.of();
     }
 
@@ -101,31 +112,6 @@ record SimLocalNode(
     @Override
     public List<ScrubStatus> scrubs() {
         return groups.scrubs();
-    }
-
-    @Override
-    public VolumeMoves moves() {
-        return program.moves().orElseThrow();
-    }
-
-    @Override
-    public VolumeSnapshots snapshots() {
-        return program.snapshots().orElseThrow();
-    }
-
-    @Override
-    public HostFencing fencing() {
-        return program.fencing().orElseThrow();
-    }
-
-    @Override
-    public long clockNanos() {
-        return process.clock().nanos();
-    }
-
-    @Override
-    public LocalKeys keys() {
-        return new LocalKeys(SimKeys.CLUSTER, Optional.empty());
     }
 
     @Override
@@ -159,11 +145,6 @@ record SimLocalNode(
     }
 
     @Override
-    public List<AssociationId> associations(HostProtocol protocol) {
-        throw notSimulated();
-    }
-
-    @Override
     public List<ChunkDevice> replicaDevices() {
         throw notSimulated();
     }
@@ -184,22 +165,7 @@ record SimLocalNode(
     }
 
     @Override
-    public ReplicationCounters groupCounters() {
-        throw notSimulated();
-    }
-
-    @Override
     public Growth growth() {
         return new Growth(0, 0, 0);
-    }
-
-    @Override
-    public Schemas.LocalHistory history(HistoryQuery query) {
-        throw notSimulated();
-    }
-
-    @Override
-    public String metrics() {
-        throw notSimulated();
     }
 }

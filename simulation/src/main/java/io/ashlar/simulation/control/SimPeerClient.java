@@ -32,7 +32,8 @@ record SimPeerClient(SimScheduler scheduler, Site other, BooleanSupplier isLinkU
                             peer ->
                                     request.apply(
                                             peer,
-                                            peer.peerAuthenticator
+                                            peer.access
+                                                    .peerAuthenticator
                                                     .authenticate(presented)
                                                     .orElseThrow()
                                                     .peer()));
@@ -56,42 +57,44 @@ record SimPeerClient(SimScheduler scheduler, Site other, BooleanSupplier isLinkU
 
     @Override
     public void pair(Schemas.PeerPairing pairing) {
-        send((peer, caller) -> peer.pairing.accept(pairing, caller));
+        send((peer, caller) -> peer.mirroring.pairing.accept(pairing, caller));
     }
 
     @Override
     public void offer(UUID mirror, Schemas.PeerOffer offer) {
-        send((peer, caller) -> peer.mirrorPeers.accept(caller, mirror, offer));
+        send((peer, caller) -> peer.mirroring.mirrorPeers.accept(caller, mirror, offer));
     }
 
     @Override
     public Schemas.PeerReport report(UUID mirror) {
-        return send((peer, caller) -> peer.mirrorPeers.report(caller, mirror));
+        return send((peer, caller) -> peer.mirroring.mirrorPeers.report(caller, mirror));
     }
 
     @Override
     public List<Schemas.PeerAttributes> attributes(UUID mirror, UUID point) {
-        return send((peer, caller) -> peer.mirrorPeers.attributes(caller, mirror, point));
+        return send((peer, caller) -> peer.mirroring.mirrorPeers.attributes(caller, mirror, point));
     }
 
     @Override
     public List<Schemas.PeerSnapshot> snapshots(UUID mirror, UUID key) {
-        return send((peer, caller) -> peer.mirrorPeers.snapshots(caller, mirror, key));
+        return send((peer, caller) -> peer.mirroring.mirrorPeers.snapshots(caller, mirror, key));
     }
 
     @Override
     public Schemas.Extents extents(Remote volume, Optional<UUID> base, long offset) {
-        return send((peer, caller) -> peer.mirrorPeers.extents(caller, volume, base, offset));
+        return send(
+                (peer, caller) -> peer.mirroring.mirrorPeers.extents(caller, volume, base, offset));
     }
 
     @Override
     public byte[] data(Remote volume, Window window) {
-        return send((peer, caller) -> peer.mirrorPeers.data(caller, volume, window.text()));
+        return send(
+                (peer, caller) -> peer.mirroring.mirrorPeers.data(caller, volume, window.text()));
     }
 
     @Override
     public Schemas.PeerDigest digest(Remote volume, long offset) {
-        return send((peer, caller) -> peer.mirrorPeers.digest(caller, volume, offset));
+        return send((peer, caller) -> peer.mirroring.mirrorPeers.digest(caller, volume, offset));
     }
 
     @Override

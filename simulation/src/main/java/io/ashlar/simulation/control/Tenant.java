@@ -44,7 +44,7 @@ final class Tenant {
                     send(
                             "create " + volume,
                             api ->
-                                    api.volumes.create(
+                                    api.storage.volumes.create(
                                             new Schemas.CreateVolume(
                                                     volume,
                                                     null,
@@ -62,45 +62,48 @@ final class Tenant {
                     send(
                             "resize " + volume,
                             api ->
-                                    api.volumes.resize(
+                                    api.storage.volumes.resize(
                                             volume,
                                             new Schemas.ResizeVolume(null, 2 * bytes, null, null)));
             case 2 ->
                     send(
                             "snapshot " + volume,
                             api ->
-                                    api.snapshots.createOrFind(
+                                    api.storage.snapshots.createOrFind(
                                             new Schemas.CreateSnapshot(
                                                     List.of(volume), snapshot, null, null)));
             case 3, 4 ->
                     send(
                             "clone and flatten " + volume,
                             api -> {
-                                api.clones.clone(
+                                api.storage.clones.clone(
                                         volume,
                                         null,
                                         new Schemas.CloneVolume(
                                                 other, null, null, null, null, null, null));
                                 long job =
-                                        api.jobs
+                                        api.cluster
+                                                .jobs
                                                 .start(
                                                         new Schemas.StartJob(
                                                                 "FLATTEN", null, other, null, null))
                                                 .id();
                                 if (isNow) {
-                                    api.jobs.change(
+                                    api.cluster.jobs.change(
                                             Long.toString(job), JobCommand.ChangeJob.Wish.PAUSE);
                                 }
                             });
             case 5 ->
                     send(
                             "delete a snapshot of " + volume,
-                            api -> api.snapshots.delete(volume, snapshot, isNow));
+                            api -> api.storage.snapshots.delete(volume, snapshot, isNow));
             case 6 ->
                     send(
                             "restore " + volume,
-                            api -> api.trash.restore(volume, new Schemas.RestoreVolume(null)));
-            default -> send("delete " + volume, api -> api.volumes.delete(volume, isNow));
+                            api ->
+                                    api.storage.trash.restore(
+                                            volume, new Schemas.RestoreVolume(null)));
+            default -> send("delete " + volume, api -> api.storage.volumes.delete(volume, isNow));
         }
     }
 

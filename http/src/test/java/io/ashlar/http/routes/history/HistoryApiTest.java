@@ -7,6 +7,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.Nonces;
+import io.ashlar.control.LocalNode;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.Environment;
 import io.ashlar.control.core.HistoryQuery;
@@ -42,6 +43,7 @@ class HistoryApiTest extends ApiFixture {
 
     private long millis = START * 1000;
     private long nanos;
+    private final LocalNode local = new FakeLocal().parts();
     private final ControlAccess control =
             new ControlAccess(
                     metadata,
@@ -55,7 +57,7 @@ class HistoryApiTest extends ApiFixture {
     private final Map<Integer, Long> clockErrors = new HashMap<>();
     private final TreeMap<Long, Minute> stored = new TreeMap<>();
     private final Task task =
-            new Sampler(control, new FakeLocal(), this::counts, this::reports)
+            new Sampler(control, local.id(), local.raft(), this::counts, this::reports)
                     .task((minute, seconds) -> stored.put(seconds, minute));
 
     private long db;
@@ -109,7 +111,7 @@ class HistoryApiTest extends ApiFixture {
     }
 
     private Schemas.Local report(int node) {
-        ObjectNode json = Json.MAPPER.valueToTree(api.operations().cluster.local());
+        ObjectNode json = Json.MAPPER.valueToTree(api.operations().cluster.status.local());
         json.put(
                 "wallMillis",
                 START * 1000 + nanos / 1_000_000 + clockErrors.getOrDefault(node, 0L));
@@ -238,7 +240,7 @@ class HistoryApiTest extends ApiFixture {
                                             new NodeId(2),
                                             steps(second, written(60).plus(written(180))));
                                 });
-        var operations = new HistoryOperations(control, new FakeLocal(), peers);
+        var operations = new HistoryOperations(control, local.id(), local.history(), peers);
         millis += 60_000;
 
         Schemas.IoHistory merged = operations.volume("db", 3600, 3, 0);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.HostPort;
+import io.ashlar.control.LocalNode;
 import io.ashlar.control.core.ImportWriter;
-import io.ashlar.control.core.LocalNode;
 import io.ashlar.http.ApiServer;
 import io.ashlar.http.contract.ApiResponse;
 import io.ashlar.http.contract.Json;
@@ -14,9 +14,9 @@ import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
+import io.ashlar.volume.VolumeSnapshots;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Proxy;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -51,11 +51,12 @@ final class MirrorSide extends ApiFixture implements AutoCloseable {
         }
         addresses = "'addresses': ['127.0.0.1:" + server.port() + "']";
         workers =
-                new SteppedWorkers(api(faultyNode(), Optional.empty()).operations().mirrorServices);
+                new SteppedWorkers(
+                        api(faultyNode(), Optional.empty()).operations().mirroring.mirrorServices);
     }
 
     private LocalNode faultyNode() {
-        LocalNode healthy = new FakeLocal();
+        var healthy = new FakeLocal();
         ImportWriter writer =
                 new ImportWriter() {
                     @Override
@@ -68,18 +69,12 @@ final class MirrorSide extends ApiFixture implements AutoCloseable {
                         return false;
                     }
                 };
-        return (LocalNode)
-                Proxy.newProxyInstance(
-                        getClass().getClassLoader(),
-                        new Class<?>[] {LocalNode.class},
-                        (_, method, arguments) -> {
-                            if (method.getName().equals("snapshots")) {
-                                beforeBarrier.run();
-                            }
-                            return method.getName().equals("importWriter")
-                                    ? writer
-                                    : method.invoke(healthy, arguments);
-                        });
+        VolumeSnapshots snapshots =
+                (volumes, command, executor, done) -> {
+                    beforeBarrier.run();
+                    healthy.snapshots().change(volumes, command, executor, done);
+                };
+        return healthy.parts(healthy.self(), healthy, healthy, () -> KEYS, snapshots, writer);
     }
 
     private ApiResponse request(String method, String path, String body) {
@@ -145,7 +140,7 @@ final class MirrorSide extends ApiFixture implements AutoCloseable {
     @Override
     public void close() {
         workers.close();
-        api.operations().mirrorServices.peers().close();
+        api.operations().mirroring.mirrorServices.peers().close();
         server.close();
     }
 }

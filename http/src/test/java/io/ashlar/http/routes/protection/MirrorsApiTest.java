@@ -113,14 +113,16 @@ class MirrorsApiTest {
         try (var _ =
                         tasks.start(
                                 new MirrorWorkers(
-                                                north.api.operations().mirrorServices,
+                                                north.api.operations().mirroring.mirrorServices,
+                                                north.new FakeLocal().self(),
                                                 north.new FakeLocal(),
                                                 tasks)
                                         .task());
                 var _ =
                         tasks.start(
                                 new MirrorWorkers(
-                                                south.api.operations().mirrorServices,
+                                                south.api.operations().mirroring.mirrorServices,
+                                                south.new FakeLocal().self(),
                                                 south.new FakeLocal(),
                                                 tasks)
                                         .task())) {

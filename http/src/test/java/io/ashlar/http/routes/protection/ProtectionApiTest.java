@@ -113,7 +113,8 @@ class ProtectionApiTest extends MirrorPair {
 
         assertThat(
                         ProjectContext.call(
-                                        "acme", () -> north.api.operations().protection.of("db"))
+                                        "acme",
+                                        () -> north.api.operations().backup.protection.of("db"))
                                 .backups())
                 .containsExactly(new Schemas.BackupProtection(null, null, "waiting", null));
     }

@@ -1,0 +1,43 @@
+package io.ashlar.control.core;
+
+import io.ashlar.api.Schemas;
+import io.ashlar.common.ProcessId;
+import io.ashlar.metadata.planning.Links;
+import io.ashlar.replication.ScrubStatus;
+import io.ashlar.replication.transport.LinkStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** What only this node can tell about itself and its links. Thread-safe. */
+public interface LocalStatus {
+    /** Whether it serves hosts. */
+    boolean isReady();
+
+    /** Names of its components that make no progress; normally empty. */
+    List<String> stalled();
+
+    /** Name of the iSCSI target, the same on every node. */
+    String targetName();
+
+    /** NQN of the NVMe subsystem, the same on every node. */
+    String subsystemNqn();
+
+    /** Whether the process has answered a heartbeat that was sent within the given time. */
+    boolean hasHeartbeat(ProcessId process, Duration within);
+
+    /** The broken links known to this node. */
+    Links links();
+
+    /** The transport of each outgoing data link. */
+    List<LinkStatus> dataLinks();
+
+    /** Scrub status of the groups of which this node is primary. */
+    List<ScrubStatus> scrubs();
+
+    /** What this node has yet to copy to learners, if anything. */
+    Optional<Schemas.Copying> copying();
+
+    /** Health conditions that only this node can see. */
+    List<Schemas.Condition> conditions();
+}
