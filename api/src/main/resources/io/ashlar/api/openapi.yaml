@@ -164,7 +164,7 @@ paths:
       summary: Remove a notification channel.
       x-ashlar-audit: removed notification channel {channel}
       x-ashlar-role: admin
-      x-ashlar-verbs: [notify remove]
+      x-ashlar-verbs: [notify delete]
       responses:
         '204': {description: Removed}
         default: {$ref: '#/components/responses/Failure'}
@@ -1433,7 +1433,7 @@ paths:
       summary: Remove a repository that is not in use; its backups are kept.
       x-ashlar-audit: removed backup repository {repository}
       x-ashlar-role: admin
-      x-ashlar-verbs: [backup repository remove]
+      x-ashlar-verbs: [backup repository delete]
       responses:
         '204': {description: Deleted}
         default: {$ref: '#/components/responses/Failure'}
@@ -2543,7 +2543,7 @@ paths:
       summary: Turn single sign-on off; sessions last until they expire or are revoked.
       x-ashlar-audit: turned single sign-on off
       x-ashlar-role: admin
-      x-ashlar-verbs: [sso off]
+      x-ashlar-verbs: [sso delete]
       responses:
         '204': {description: Turned off}
         default: {$ref: '#/components/responses/Failure'}
@@ -2988,7 +2988,7 @@ paths:
       summary: Revoke a peer's token.
       x-ashlar-audit: removed mirror peer {peer}
       x-ashlar-role: admin
-      x-ashlar-verbs: [mirror peer remove]
+      x-ashlar-verbs: [mirror peer delete]
       parameters:
         - {$ref: '#/components/parameters/IdempotencyKey'}
         - {$ref: '#/components/parameters/DryRun'}

@@ -61,7 +61,9 @@ final class Help {
     static void show(CommandLine root, List<String> words) {
         CommandLine command = root;
         for (String word : words) {
-            CommandLine next = command.getSubcommands().get(word);
+            CommandLine next =
+                    command.getSubcommands()
+                            .get(FormerVerbs.current(command.getCommandSpec(), word));
             if (next == null) {
                 throw new ParameterException(command, noCommand(command, word));
             }

@@ -102,9 +102,7 @@ public final class Main implements Runnable {
                             Map.entry("top", TopCommand.class),
                             Map.entry("dev", DevCommand.class)));
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     static final class Version implements CommandLine.IVersionProvider {
         @Override
@@ -141,6 +139,7 @@ public final class Main implements Runnable {
                 .setParameterExceptionHandler(Main::onWrongUsage);
         Examples.addTo(line);
         Help.addTo(line);
+        FormerVerbs.addTo(line);
         return line;
     }
 

@@ -153,6 +153,40 @@ class CommandLineTest {
         }
     }
 
+    /** Protects scripts of earlier releases: the former spellings send the same requests. */
+    @ParameterizedTest
+    @CsvSource({
+        "notify remove chat, notify delete chat",
+        "backup repository remove nas, backup repository delete nas",
+        "mirror peer remove south --force, mirror peer delete south --force",
+        "sso off, sso delete",
+        "volume resize demo 2GiB, volume resize demo --size 2GiB",
+        "pool latency default off, pool latency default none"
+    })
+    void formerSpellingsStillWork(String former, String present) {
+        for (String command : List.of(former, present)) {
+            assertThat(ashlar((command + " -o json --api " + api).split(" ")))
+                    .as(err.toString())
+                    .isZero();
+        }
+        assertThat(requests).hasSize(2).containsOnly(requests.getFirst());
+    }
+
+    @Test
+    void formerSpellingsAreInNoHelp() {
+        assertThat(ashlar("notify", "--help")).isZero();
+        assertThat(ashlar("help", "notify", "remove")).isZero();
+        assertThat(out.toString()).contains("Usage: ashlar notify delete").doesNotContain("remove");
+    }
+
+    @Test
+    void resizeNeedsOneSize() {
+        assertThat(ashlar("volume", "resize", "demo", "--api", api)).isEqualTo(2);
+        assertThat(ashlar("volume", "resize", "demo", "1GiB", "-s", "2GiB", "--api", api))
+                .isEqualTo(2);
+        assertThat(requests).isEmpty();
+    }
+
     /** Protects scripts: a request is sent once, and only if it is well-formed. */
     @Test
     void apiSendsOneRequest() throws IOException {

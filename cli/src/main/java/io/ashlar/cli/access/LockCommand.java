@@ -39,18 +39,18 @@ public final class LockCommand {
                             names = "--delay",
                             paramLabel = "TIME",
                             description =
-                                    "How long a weakening change waits, for example 3d; 0 turns the lock off.")
+                                    "The delay of changes that weaken protection, for example 3d; 0 turns the lock off.")
                     @Nullable String delay,
             @Option(
                             names = "--trash-min",
                             paramLabel = "TIME",
-                            description = "How long a deleted volume cannot be purged.")
+                            description = "Minimum time that a deleted volume stays in the trash.")
                     @Nullable String trash,
             @Option(
                             names = "--max",
                             paramLabel = "TIME",
                             description =
-                                    "The longest lock of a snapshot or a repository; at first 90d. Only root raises it, with --local.")
+                                    "The longest lock of a snapshot or a repository; initially 90d. Only root can raise it, with --local.")
                     @Nullable String max) {
         if (delay == null && trash == null && max == null) {
             throw connection.usage("give --delay, --trash-min or --max");

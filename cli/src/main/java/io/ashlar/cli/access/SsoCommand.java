@@ -1,7 +1,9 @@
 package io.ashlar.cli.access;
+import java.net.URI;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
+import io.ashlar.cli.client.Confirmation;
 import io.ashlar.cli.client.Connection;
 import io.ashlar.cli.common.SecretFile;
 import io.ashlar.cli.common.TextFile;
@@ -104,11 +106,13 @@ public final class SsoCommand {
     }
 
     @Command(
-            name = "off",
+            name = "delete",
             description =
-                    "Turn single sign-on off. Sessions last until they expire, or 'ashlar token revoke' ends them.")
-    void off(@Mixin Connection connection) {
-        connection.print(Api.deleteSso(), "single sign-on is off\n");
+                    "Delete the settings, which turns single sign-on off. Sessions last until they expire, or 'ashlar token revoke' ends them.")
+    void delete(@Mixin Connection connection, @Mixin Confirmation confirmation) {
+        // It destroys no data, and has never asked.
+        var action = new Confirmation.Action("turn single sign-on off", false).askingIf(false);
+        confirmation.change(connection, action, Api.deleteSso(), "single sign-on is off\n");
     }
 
     private static String text(Schemas.SsoSettings settings) {

@@ -126,7 +126,7 @@ public final class BackupCommand {
             name = "delete",
             description = {
                 "Delete a backup or a whole series, and free its space.",
-                "The newest backup of a series can be deleted only with the series, and that only after its policy."
+                "The newest backup of a series can be deleted only with the series. Delete a series' policy first."
             })
     void delete(
             @Mixin Connection connection,
@@ -167,8 +167,8 @@ public final class BackupCommand {
     @Command(
             name = "prune",
             description = {
-                "Free space now, also if the repository is full.",
-                "Applies the policies' retention without its day of grace, and deletes what no backup needs."
+                "Free space now; this works even if the repository is full.",
+                "Applies the policies' retention without the one-day grace period, and deletes unreferenced objects."
             })
     void prune(
             @Mixin Connection connection,

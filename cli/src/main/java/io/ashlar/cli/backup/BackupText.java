@@ -3,14 +3,12 @@ package io.ashlar.cli.backup;
 import io.ashlar.api.Schemas;
 import io.ashlar.backup.Backup;
 import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.text.Fields;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.PrintableText;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -64,7 +62,7 @@ final class BackupText {
         return backups.isEmpty() ? "the repository has no backup\n" : table.render();
     }
 
-    /** What a list of these series' backups does not show. */
+    /** Warnings about series that are unreadable or have no complete backup. */
     static List<String> warnings(List<Schemas.BackupSeries> all) {
         List<String> warnings = new ArrayList<>();
         for (Schemas.BackupSeries series : all) {
@@ -78,7 +76,7 @@ final class BackupText {
         return warnings;
     }
 
-    /** Those that a policy names, and those that it selects. */
+    /** The volumes that a policy names explicitly or selects by label or project. */
     static List<String> volumes(Schemas.BackupPolicy policy) {
         return Stream.concat(
                         policy.volumes().stream(),
@@ -117,26 +115,24 @@ final class BackupText {
     }
 
     static String policy(Schemas.BackupPolicy policy) {
-        Map<String, String> lines = new LinkedHashMap<>();
-        lines.put("policy", policy.name());
-        lines.put("volumes", String.join(", ", volumes(policy)));
+        Fields lines = new Fields(12);
+        lines.add("policy", policy.name());
+        lines.add("volumes", String.join(", ", volumes(policy)));
         if (policy.labels() != null) {
-            lines.put("labels", String.join(", ", policy.labels()));
+            lines.add("labels", String.join(", ", policy.labels()));
         }
-        if (policy.project() != null) {
-            lines.put("project", policy.project());
-        }
+        lines.add("project", policy.project());
         if (policy.lostVolumes() != null) {
-            lines.put("has lost", String.join(", ", policy.lostVolumes()));
+            lines.add("has lost", String.join(", ", policy.lostVolumes()));
         }
-        lines.put(
+        lines.add(
                 "repository",
                 policy.repository()
                         + ", series "
                         + policy.series()
                         + ", "
                         + ByteSize.format(policy.repositoryBytes()));
-        lines.put(
+        lines.add(
                 "schedule",
                 policy.everySeconds() == 0
                         ? "on request"
@@ -144,7 +140,7 @@ final class BackupText {
                                 + TimeSpan.format(policy.everySeconds())
                                 + ", next at "
                                 + policy.next());
-        lines.put(
+        lines.add(
                 "keeps",
                 "the last %s, %s daily, %s weekly, %s monthly"
                         .formatted(
@@ -152,32 +148,27 @@ final class BackupText {
                                 policy.keepDaily(),
                                 policy.keepWeekly(),
                                 policy.keepMonthly()));
-        lines.put(
+        lines.add(
                 "rate",
                 policy.bytesPerSecond() == 0
                         ? "unlimited"
                         : ByteSize.format(policy.bytesPerSecond()) + "/s");
-        lines.put(
+        lines.add(
                 "verified",
                 Objects.requireNonNullElse(policy.verified(), "never")
                         + (policy.verifySeconds() == 0
                                 ? ""
                                 : "; every " + TimeSpan.format(policy.verifySeconds())));
-        lines.put("last", last(policy));
-        lines.put("state", state(policy));
+        lines.add("last", last(policy));
+        lines.add("state", state(policy));
         if (!policy.damaged().isEmpty()) {
-            lines.put("damaged", String.join(", ", policy.damaged()));
+            lines.add("damaged", String.join(", ", policy.damaged()));
         }
-        if (policy.unreadable() != null) {
-            lines.put("unreadable", policy.unreadable());
-        }
+        lines.add("unreadable", policy.unreadable());
         if (Boolean.TRUE.equals(policy.isDeletionDenied())) {
-            lines.put("pruning", "none, since the credentials may not delete");
+            lines.add("pruning", "none, since the credentials may not delete");
         }
-        StringBuilder text = new StringBuilder();
-        lines.forEach((label, value) ->
-                text.append(String.format(Locale.ROOT, "%-12s%s\n", label, value)));
-        return text.toString();
+        return lines.toString();
     }
 
     static String last(Schemas.BackupPolicy policy) {

@@ -61,9 +61,7 @@ final class ExtractCommand implements Runnable {
 
     private record Piece(long offset, Future<byte[]> data) {}
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Mixin private final LocationOptions options = new LocationOptions();
 
@@ -92,7 +90,7 @@ final class ExtractCommand implements Runnable {
     @Option(
             names = "--skip-damaged",
             description =
-                    "Write zeros in place of what is damaged, list those ranges, and exit with code 1 if there are any.")
+                    "Write zeros in place of damaged data, list those ranges, and exit with code 1 if there are any.")
     private boolean skipsDamage;
 
     @Override

@@ -69,7 +69,7 @@ final class LocationOptions {
             names = "--session-token-file",
             paramLabel = "FILE",
             description =
-                    "Holds the session token of temporary credentials. Default: $AWS_SESSION_TOKEN, if the access key is from the environment too.")
+                    "File with the session token for temporary credentials. Default: $AWS_SESSION_TOKEN, if the access key is from the environment too.")
     private @Nullable Path tokenFile;
 
     @Option(
@@ -87,7 +87,7 @@ final class LocationOptions {
             names = "--as-of",
             paramLabel = "TIME",
             description =
-                    "Only read the bucket, as it was before an attack: a time such as 2026-12-17T10:00:00Z.")
+                    "Open the bucket read-only, as of a time before an attack, such as 2026-12-17T10:00:00Z.")
     private @Nullable Instant asOf;
 
     Path keyFile() {

@@ -141,7 +141,7 @@ final class PolicyCommand {
                             split = ",",
                             arity = "0..1",
                             description =
-                                    "The volumes, separated by commas; all are captured at the same point in time. '' for only those that are selected.")
+                                    "The volumes, separated by commas; all are captured at the same point in time. '' to use only --label and --project.")
                     @Nullable List<String> volumes) {
         Schemas.SetBackupPolicy wanted = settings.request(connection, volumes);
         Optional<Confirmation.Action> loss =

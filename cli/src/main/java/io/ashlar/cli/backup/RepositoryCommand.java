@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code ashlar backup repository}. */
 @Command(
         name = "repository",
-        description = "Add, list, check and remove the places where backups are stored.")
+        description = "Add, list, check and delete the places where backups are stored.")
 final class RepositoryCommand {
 
     @Command(
@@ -33,7 +33,7 @@ final class RepositoryCommand {
             @Option(
                             names = "--create",
                             description =
-                                    "If the cluster knows the name, and the URL has no repository, create an empty one.")
+                                    "For a name that is already configured: create an empty repository if the URL has none.")
                     boolean create,
             @Option(
                             names = "--object-lock",
@@ -115,20 +115,20 @@ final class RepositoryCommand {
     }
 
     @Command(
-            name = "remove",
-            description = "Remove a repository from this cluster; its backups are kept.")
-    void remove(
+            name = "delete",
+            description = "Delete a repository from this cluster; its backups are kept.")
+    void delete(
             @Mixin Connection connection,
             @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NAME", description = "The repository.") String name) {
         confirmation.change(
                 connection,
                 new Confirmation.Action(
-                        "remove repository "
+                        "delete repository "
                                 + name
                                 + "; its backups can then be read only with its key file",
                         false),
                 Api.removeBackupRepository(name),
-                "repository " + name + " removed; its backups stay\n");
+                "repository " + name + " deleted; its backups stay\n");
     }
 }

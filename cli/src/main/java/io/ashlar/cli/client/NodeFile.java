@@ -122,7 +122,7 @@ public final class NodeFile {
                 : Optional.empty();
     }
 
-    /** The further names that its certificate should have. */
+    /** Additional names for its certificate. */
     public List<String> certificateNames() {
         return root.at("/security/names").valueStream().map(name -> name.asString("")).toList();
     }

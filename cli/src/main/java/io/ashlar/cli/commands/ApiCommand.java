@@ -26,9 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
                     + " no confirmation."
         })
 public final class ApiCommand implements Runnable {
-    @Mixin
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Connection connection;
+    @Mixin private Connection connection;
 
     @Parameters(
             index = "0",

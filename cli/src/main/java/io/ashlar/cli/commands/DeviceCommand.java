@@ -55,7 +55,7 @@ public final class DeviceCommand {
             name = "set",
             description = {
                 "Set a device's class.",
-                "Replicas and fragments of pools that need another class then leave it."
+                "Replicas and fragments of pools that need another class are moved off it."
             })
     void set(
             @Mixin Connection connection,

@@ -31,13 +31,9 @@ public final class HealthCommand implements Callable<Integer> {
     private static final String SUBJECT_HELP =
             "Only for this subject, for example node/2; default: all subjects.";
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
-    @Mixin
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Connection connection;
+    @Mixin private Connection connection;
 
     @Override
     public Integer call() {

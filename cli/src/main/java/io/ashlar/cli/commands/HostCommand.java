@@ -92,7 +92,7 @@ public final class HostCommand {
     @Command(
             name = "set",
             description =
-                    "Set a host's site, in which its optimized paths and its reads then stay.")
+                    "Set a host's site; its optimized paths and its reads then stay in that site.")
     void set(
             @Mixin Connection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host,
@@ -100,7 +100,7 @@ public final class HostCommand {
                             names = "--site",
                             paramLabel = "SITE",
                             required = true,
-                            description = "A site of the servers; '' for none.")
+                            description = "A site that has servers; '' for none.")
                     String site) {
         connection.print(Api.setHost(host, new Schemas.HostSettings(site)), StatusText::host);
     }

@@ -3,6 +3,7 @@ package io.ashlar.cli.commands;
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
 import io.ashlar.cli.client.Connection;
+import io.ashlar.cli.text.Fields;
 import io.ashlar.cli.text.JobText;
 import io.ashlar.cli.text.Table;
 import java.util.List;
@@ -94,20 +95,14 @@ public final class JobCommand {
     }
 
     private static String one(Schemas.Job job) {
-        StringBuilder text = new StringBuilder();
-        text.append("job       ").append(job.id()).append('\n');
-        text.append("what      ").append(JobText.what(job)).append('\n');
-        text.append("state     ").append(job.state().toLowerCase(Locale.ROOT)).append('\n');
-        text.append("progress  ").append(JobText.progress(job)).append('\n');
-        text.append("started   ").append(job.started()).append(", ").append(job.startedBy());
-        text.append('\n');
-        if (job.ended() != null) {
-            text.append("ended     ").append(job.ended()).append(", ");
-            text.append(JobText.or(job.endedBy(), "unknown")).append('\n');
-        }
-        if (job.note() != null) {
-            text.append("note      ").append(job.note()).append('\n');
-        }
-        return text.toString();
+        return new Fields(10)
+                .add("job", job.id())
+                .add("what", JobText.what(job))
+                .add("state", job.state().toLowerCase(Locale.ROOT))
+                .add("progress", JobText.progress(job))
+                .add("started", job.started() + ", " + job.startedBy())
+                .format("ended", "%s, %s", job.ended(), JobText.or(job.endedBy(), "unknown"))
+                .add("note", job.note())
+                .toString();
     }
 }

@@ -29,9 +29,7 @@ import picocli.CommandLine.Spec;
         description = "Create, list and rotate the cluster keys, on which all encryption depends.")
 public final class KeyCommand {
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Command(
             name = "create",

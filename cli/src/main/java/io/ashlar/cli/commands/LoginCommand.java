@@ -38,9 +38,7 @@ import picocli.CommandLine.Spec;
                     + " 'ashlar token create' prints a token and the CA's fingerprint."
         })
 public final class LoginCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Parameters(paramLabel = "ADDRESS", description = "Any node; the others are looked up.")
     private String address = "";
@@ -68,7 +66,7 @@ public final class LoginCommand implements Runnable {
     @Option(
             names = "--project",
             paramLabel = "NAME",
-            description = "With --sso: the project to work in, if your groups have several.")
+            description = "With --sso: the project to use, if your groups have access to several.")
     private @Nullable String project;
 
     @Override
@@ -148,9 +146,7 @@ public final class LoginCommand implements Runnable {
             name = "logout",
             description = "Delete the saved login. The token stays valid until it is revoked.")
     public static final class Logout implements Runnable {
-        @Spec
-        @SuppressWarnings("NullAway.Init") // set by picocli
-        private CommandSpec spec;
+        @Spec private CommandSpec spec;
 
         @Override
         public void run() {

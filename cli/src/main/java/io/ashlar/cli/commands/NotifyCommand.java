@@ -23,15 +23,13 @@ public final class NotifyCommand {
 
     /** The kinds of webhooks other than JSON. */
     static final class Kind {
-        @Option(names = "--slack", description = "The webhook takes messages in Slack's form.")
+        @Option(names = "--slack", description = "The webhook expects Slack's message format.")
         boolean isSlack;
 
-        @Option(
-                names = "--teams",
-                description = "It is a webhook of a workflow in Microsoft Teams.")
+        @Option(names = "--teams", description = "The URL is a Microsoft Teams workflow webhook.")
         boolean isTeams;
 
-        @Option(names = "--discord", description = "It is a webhook of Discord.")
+        @Option(names = "--discord", description = "The URL is a Discord webhook.")
         boolean isDiscord;
 
         @Option(
@@ -49,7 +47,7 @@ public final class NotifyCommand {
         }
     }
 
-    /** A login at the SMTP server by OAuth's client credentials. */
+    /** SMTP authentication with the OAuth client credentials grant. */
     static final class OauthLogin {
         @Option(
                 names = "--oauth-token-url",
@@ -60,13 +58,13 @@ public final class NotifyCommand {
         @Option(
                 names = "--oauth-client-id",
                 paramLabel = "ID",
-                description = "The application that asks for the token.")
+                description = "The OAuth client id.")
         @Nullable String clientId;
 
         @Option(
                 names = "--oauth-secret-file",
                 paramLabel = "FILE",
-                description = "Holds its client secret; - for standard input.")
+                description = "File with the client secret; - for standard input.")
         @Nullable String secretFile;
 
         @Option(
@@ -90,19 +88,16 @@ public final class NotifyCommand {
                             names = "--to",
                             paramLabel = "ADDRESS",
                             split = ",",
-                            description = "The recipients of e-mail.")
+                            description = "The e-mail recipients.")
                     @Nullable List<String> to,
-            @Option(names = "--from", paramLabel = "ADDRESS", description = "The sender of e-mail.")
+            @Option(names = "--from", paramLabel = "ADDRESS", description = "The e-mail sender.")
                     @Nullable String from,
-            @Option(
-                            names = "--user",
-                            paramLabel = "NAME",
-                            description = "The login at the SMTP server.")
+            @Option(names = "--user", paramLabel = "NAME", description = "The SMTP user name.")
                     @Nullable String user,
             @Option(
                             names = "--password-file",
                             paramLabel = "FILE",
-                            description = "Holds its password; - for standard input.")
+                            description = "File with the password; - for standard input.")
                     @Nullable String passwordFile,
             @Option(names = "--no-tls", description = "For an SMTP relay without STARTTLS.")
                     boolean noTls,
@@ -157,15 +152,15 @@ public final class NotifyCommand {
                 });
     }
 
-    @Command(name = "remove", description = "Remove a channel.")
-    void remove(
+    @Command(name = "delete", description = "Delete a channel.")
+    void delete(
             @Mixin Connection connection,
             @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NAME", description = "The channel.") String name) {
         confirmation.change(
                 connection,
-                new Confirmation.Action("remove channel " + name, false),
+                new Confirmation.Action("delete channel " + name, false),
                 Api.deleteChannel(name),
-                "channel " + name + " removed\n");
+                "channel " + name + " deleted\n");
     }
 }

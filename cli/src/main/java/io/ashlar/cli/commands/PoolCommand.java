@@ -10,8 +10,10 @@ import io.ashlar.cli.text.VolumeText;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,6 +70,84 @@ public final class PoolCommand {
         connection.print(Api.createPool(request), "pool " + name + " created\n");
     }
 
+    /** A pool's settings; one that is absent stays as it is. */
+    static final class Changes {
+        @Option(names = "--compression", paramLabel = "lz4|none", description = COMPRESSION)
+        @Nullable String compression;
+
+        @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas.")
+        @Nullable Integer replicas;
+
+        @Option(names = "--in-sync-min", paramLabel = "N", description = IN_SYNC_MIN)
+        @Nullable Integer inSyncMin;
+
+        @Option(
+                names = "--groups",
+                paramLabel = "N",
+                description =
+                        "Split into this many placement groups, a power of two. This cannot be undone, and happens automatically as the cluster grows.")
+        @Nullable Integer groups;
+
+        @Option(
+                names = "--code",
+                paramLabel = "4+2|2+2|2+1|none",
+                description =
+                        "Erasure code for cold data, as data+parity fragments, each in its own failure domain. 'none' decodes it.")
+        @Nullable String code;
+
+        @Option(
+                names = "--cold-after",
+                paramLabel = "TIME",
+                description = "How long data must be unchanged before it is encoded; initially 1h.")
+        @Nullable String coldAfter;
+
+        @Option(
+                names = "--force",
+                description =
+                        "Accept a code and replicas that survive different numbers of failures.")
+        boolean force;
+
+        @Option(names = "--sites", paramLabel = "A[,B]|any", description = SITES)
+        @Nullable String sites;
+
+        @Option(names = "--class", paramLabel = "nvme|ssd|hdd|any", description = CLASS)
+        @Nullable String deviceClass;
+
+        @Option(
+                names = "--fragment-class",
+                paramLabel = "nvme|ssd|hdd|same",
+                description = "The class of the devices for its erasure-coded fragments.")
+        @Nullable String fragmentClass;
+
+        Schemas.PoolSettings request(Connection connection) {
+            if (Stream.of(
+                            compression,
+                            groups,
+                            replicas,
+                            inSyncMin,
+                            code,
+                            coldAfter,
+                            sites,
+                            deviceClass,
+                            fragmentClass)
+                    .allMatch(Objects::isNull)) {
+                throw CliException.usage(
+                        "nothing to change; give --compression, --replicas, --in-sync-min, --groups, --code, --cold-after, --sites, --class or --fragment-class");
+            }
+            return new Schemas.PoolSettings(
+                    compression,
+                    groups,
+                    replicas,
+                    inSyncMin,
+                    code,
+                    connection.optionalSeconds(coldAfter),
+                    force ? Boolean.TRUE : null,
+                    sites(sites),
+                    deviceClass,
+                    fragmentClass);
+        }
+    }
+
     @Command(
             name = "set",
             description = {
@@ -78,63 +158,9 @@ public final class PoolCommand {
             @Mixin Connection connection,
             @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NAME", description = "The pool.") String name,
-            @Option(names = "--compression", paramLabel = "lz4|none", description = COMPRESSION)
-                    @Nullable String compression,
-            @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas.")
-                    @Nullable Integer replicas,
-            @Option(names = "--in-sync-min", paramLabel = "N", description = IN_SYNC_MIN)
-                    @Nullable Integer inSyncMin,
-            @Option(
-                            names = "--groups",
-                            paramLabel = "N",
-                            description =
-                                    "Split into this many placement groups, a power of two. This cannot be undone, and happens automatically as the cluster grows.")
-                    @Nullable Integer groups,
-            @Option(
-                            names = "--code",
-                            paramLabel = "4+2|2+2|2+1|none",
-                            description =
-                                    "Erasure code for cold data, as data+parity fragments, each in its own failure domain. 'none' decodes it.")
-                    @Nullable String code,
-            @Option(
-                            names = "--cold-after",
-                            paramLabel = "TIME",
-                            description =
-                                    "How long data must be unchanged before it is encoded; at first 1h.")
-                    @Nullable String coldAfter,
-            @Option(
-                            names = "--force",
-                            description =
-                                    "Accept a code and replicas that survive different numbers of failures.")
-                    boolean force,
-            @Option(names = "--sites", paramLabel = "A[,B]|any", description = SITES)
-                    @Nullable String sites,
-            @Option(names = "--class", paramLabel = "nvme|ssd|hdd|any", description = CLASS)
-                    @Nullable String deviceClass,
-            @Option(
-                            names = "--fragment-class",
-                            paramLabel = "nvme|ssd|hdd|same",
-                            description =
-                                    "The class of the devices for its erasure-coded fragments.")
-                    @Nullable String fragmentClass) {
-        var settings =
-                new Schemas.PoolSettings(
-                        compression,
-                        groups,
-                        replicas,
-                        inSyncMin,
-                        code,
-                        coldAfter == null ? null : connection.seconds(coldAfter),
-                        force ? Boolean.TRUE : null,
-                        sites(sites),
-                        deviceClass,
-                        fragmentClass);
-        if (settings.equals(
-                new Schemas.PoolSettings(
-                        null, null, null, null, null, null, settings.force(), null, null, null))) {
-            throw CliException.usage(
-                    "nothing to change; give --compression, --replicas, --in-sync-min, --groups, --code, --cold-after, --sites, --class or --fragment-class");
-        }
+            @Mixin Changes changes) {
+        Schemas.PoolSettings settings = changes.request(connection);
+        Integer replicas = settings.replicas();
         int present = replicas == null ? 0 : connection.call(Api.showPool(name)).replicas();
         boolean deletes = replicas != null && replicas < present;
         String what =
@@ -191,7 +217,7 @@ public final class PoolCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The pool.") String name,
             @Parameters(
-                            paramLabel = "TIME|off",
+                            paramLabel = "TIME|none",
                             description =
                                     "From 0.5ms to 1000ms; about three times the latency of a write in the idle pool.")
                     String target) {
@@ -205,9 +231,9 @@ public final class PoolCommand {
                             .movePointRight(3 * List.of("us", "ms", "s").indexOf(time.group(2)))
                             .longValue();
         }
-        if (micros == null ? !target.equals("off") : micros == 0) {
+        if (micros == null ? !target.matches("none|off") : micros == 0) {
             throw connection.usage(
-                    "'" + target + "' is not a latency target; write for example 3ms, or off");
+                    "'" + target + "' is not a latency target; write for example 3ms, or none");
         }
         connection.print(
                 Api.setPoolLatency(name, new Schemas.LatencyTarget(micros)),

@@ -39,13 +39,9 @@ final class RewindCommand implements Callable<Integer> {
                     .parseDefaulting(ChronoField.OFFSET_SECONDS, 0)
                     .toFormatter(Locale.ROOT);
 
-    @Mixin
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Connection connection;
+    @Mixin private Connection connection;
 
-    @Mixin
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Confirmation confirmation;
+    @Mixin private Confirmation confirmation;
 
     @Parameters(paramLabel = "NAME", description = "The volume.")
     @SuppressWarnings("NullAway.Init") // set by picocli

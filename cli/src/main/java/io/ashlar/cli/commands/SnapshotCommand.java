@@ -182,7 +182,7 @@ public final class SnapshotCommand {
     @Command(
             name = "lock",
             description = {
-                "Keep a snapshot until a date, whatever any token requests.",
+                "Lock a snapshot until a date; no token can delete it before then.",
                 "A lock can only be extended."
             })
     void lock(

@@ -40,9 +40,7 @@ public final class SupportBundleCommand implements Runnable {
             DateTimeFormatter.ofPattern("'ashlar-support-'yyyyMMdd-HHmmss'.zip'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
 
-    @Mixin
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Connection connection;
+    @Mixin private Connection connection;
 
     @Parameters(
             arity = "0..1",

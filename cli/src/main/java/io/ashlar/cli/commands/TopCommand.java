@@ -52,9 +52,7 @@ public final class TopCommand implements Callable<Integer> {
     private static final List<String> EXPENDABLE =
             List.of("OTHERS/S", "P50", "OWNER", "QUEUE", "MIB/S");
 
-    @Mixin
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Connection connection;
+    @Mixin private Connection connection;
 
     @Option(names = "--once", description = "Measure once, print the result, and exit.")
     private boolean isOnce;

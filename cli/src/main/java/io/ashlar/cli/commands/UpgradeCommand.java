@@ -17,9 +17,7 @@ import picocli.CommandLine.Spec;
         description = "Show the nodes' versions, and finalize a rolling upgrade.")
 public final class UpgradeCommand {
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Command(
             name = "status",

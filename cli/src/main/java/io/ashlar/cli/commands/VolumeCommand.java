@@ -258,8 +258,12 @@ public final class VolumeCommand {
     void resize(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
-            @Parameters(paramLabel = "SIZE", description = "Its new size, for example 20GiB.")
-                    String size,
+            @Option(
+                            names = {"-s", "--size"},
+                            paramLabel = "SIZE",
+                            description = "Its new size, for example 20GiB; required.")
+                    @Nullable String sizeOption,
+            @Parameters(arity = "0..1", hidden = true) @Nullable String formerSize,
             @Option(
                             names = "--shrink",
                             description =
@@ -273,6 +277,10 @@ public final class VolumeCommand {
                                             + " is lost, except in snapshots.")
                     boolean discardData,
             @Mixin Confirmation confirmation) {
+        String size = sizeOption != null ? sizeOption : formerSize;
+        if (size == null || (sizeOption != null && formerSize != null)) {
+            throw connection.usage("give the new size once, with --size");
+        }
         if (discardData && !shrink) {
             throw connection.usage("--discard-data requires --shrink");
         }
@@ -316,7 +324,7 @@ public final class VolumeCommand {
     @Command(
             name = "priority",
             description = {
-                "Set a volume's weight and reserved rate; an omitted one returns to its default.",
+                "Set a volume's weight and reserved rate; an omitted value is reset to its default.",
                 "They apply while the pool's latency is above its target. A pool without a target gets one; see 'ashlar pool latency'."
             })
     void priority(

@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads the small files that options name, as editors save them. */
+/** Reads small text files that options name, in the encodings that editors use. */
 public final class TextFile {
     private static final int FILE_BYTES_MAX = 1 << 20;
 

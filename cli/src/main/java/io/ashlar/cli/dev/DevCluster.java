@@ -389,17 +389,7 @@ final class DevCluster {
         client().send(
                         Api.setPool(
                                 "default",
-                                new Schemas.PoolSettings(
-                                        compression,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null,
-                                        null)));
+                                Schemas.PoolSettings.builder().compression(compression).build()));
     }
 
     /** Creates the volume {@code demo} if it is missing. */
@@ -413,9 +403,12 @@ final class DevCluster {
         }
         client.send(
                 Api.createVolume(
-                        new Schemas.CreateVolume(
-                                VOLUME, size, null, null, null, null, true, LUN, null, null, null,
-                                null)));
+                        Schemas.CreateVolume.builder()
+                                .name(VOLUME)
+                                .size(size)
+                                .anyHost(true)
+                                .lun(LUN)
+                                .build()));
     }
 
     /** Prints the addresses and example commands. */

@@ -42,9 +42,7 @@ public final class DevCommand implements Runnable {
     /** Twice the reserve of a development cluster's device. */
     private static final long DEVICE_BYTES_MIN = 512L << 20;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Option(
             names = "--dir",

@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
  * The witness, sites and device classes of a development cluster, stored in its directory.
  *
  * @param witness the id of the node that only votes; 0 for none
- * @param sites none or two, to which the servers belong in turn
+ * @param sites none or two, to which the servers are assigned alternately
  * @param deviceClasses of each server's devices, in their order; empty to detect them
  */
 record DevLayout(int witness, List<String> sites, List<String> deviceClasses) {
@@ -36,7 +36,7 @@ record DevLayout(int witness, List<String> sites, List<String> deviceClasses) {
                 paramLabel = "A,B",
                 split = ",",
                 description =
-                        "Two sites, to which the servers belong in turn, and a witness in neither. 5 nodes give each site two replicas.")
+                        "Two sites, to which the servers are assigned alternately, and a witness in neither. 5 nodes give each site two replicas.")
         private List<String> sites = new ArrayList<>();
 
         @Option(

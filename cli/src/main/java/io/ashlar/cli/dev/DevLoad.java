@@ -85,9 +85,7 @@ final class DevLoad {
     }
 
     private Schemas.Volume make() {
-        var wanted =
-                new Schemas.CreateVolume(
-                        volume, SIZE, null, null, null, null, true, null, null, null, null, null);
+        var wanted = Schemas.CreateVolume.builder().name(volume).size(SIZE).anyHost(true).build();
         client.send(Api.createVolume(wanted));
         Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
         return client.call(Api.showVolume(volume));

@@ -33,13 +33,9 @@ public final class ExportCommand implements Runnable {
         stream
     }
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
-    @Mixin
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Connection connection;
+    @Mixin private Connection connection;
 
     @Parameters(
             index = "0",

@@ -233,8 +233,8 @@ public final class MirrorCommand {
     @Command(
             name = "accept",
             description = {
-                "Clear the mismatch of a mirror that was promoted in spite of it.",
-                "Check or repair the data first: it has differed from the former source's."
+                "Clear the mismatch of a mirror that was promoted despite a failed verification.",
+                "Check or repair the data first: it did not match the former source."
             })
     void accept(
             @Mixin Connection connection,

@@ -3,6 +3,7 @@ package io.ashlar.cli.mirror;
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.MirrorStatus;
 import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.text.Fields;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.PrintableText;
@@ -43,32 +44,35 @@ final class MirrorText {
     }
 
     static String details(MirrorStatus mirror) {
-        return line("mirror", mirror.name())
-                + line("peer", mirror.peer())
-                + line("role", mirror.role())
-                + line("state", mirror.state())
-                + line("volumes", String.join(", ", mirror.volumes()))
-                + line(
-                        "recovery point",
-                        Objects.requireNonNullElse(mirror.recoveryPoint(), "none yet"))
-                + line("lag", lag(mirror))
-                + line("RPO", TimeSpan.format(mirror.rpoSeconds()))
-                + line(
-                        "rate limit",
-                        mirror.bytesPerSecond() == 0
-                                ? null
-                                : ByteSize.format(mirror.bytesPerSecond()) + "/s")
-                + line("snapshots", Boolean.TRUE.equals(mirror.snapshots()) ? "mirrored" : null)
-                + line("transfer", percent(mirror.transfer()))
-                + line(
-                        "received",
-                        mirror.receivedBytes() == 0
-                                ? null
-                                : ByteSize.format(mirror.receivedBytes()))
-                + line("verification", percent(mirror.verification()))
-                + line("verified", mirror.verified())
-                + line("mismatch", mirror.mismatch())
-                + line("problem", obstacle(mirror).orElse(null))
+        return new Fields(16)
+                        .add("mirror", mirror.name())
+                        .add("peer", mirror.peer())
+                        .add("role", mirror.role())
+                        .add("state", mirror.state())
+                        .add("volumes", String.join(", ", mirror.volumes()))
+                        .add(
+                                "recovery point",
+                                Objects.requireNonNullElse(mirror.recoveryPoint(), "none yet"))
+                        .add("lag", lag(mirror))
+                        .add("RPO", TimeSpan.format(mirror.rpoSeconds()))
+                        .add(
+                                "rate limit",
+                                mirror.bytesPerSecond() == 0
+                                        ? null
+                                        : ByteSize.format(mirror.bytesPerSecond()) + "/s")
+                        .add(
+                                "snapshots",
+                                Boolean.TRUE.equals(mirror.snapshots()) ? "mirrored" : null)
+                        .add("transfer", percent(mirror.transfer()))
+                        .add(
+                                "received",
+                                mirror.receivedBytes() == 0
+                                        ? null
+                                        : ByteSize.format(mirror.receivedBytes()))
+                        .add("verification", percent(mirror.verification()))
+                        .add("verified", mirror.verified())
+                        .add("mismatch", mirror.mismatch())
+                        .add("problem", obstacle(mirror).orElse(null))
                 + warnings(mirror, String.format(Locale.ROOT, "%-16s", "warning"));
     }
 
@@ -112,10 +116,6 @@ final class MirrorText {
         return "this cluster is now the destination of mirror "
                 + name
                 + "; its former contents are in the snapshots before-resync-*\n";
-    }
-
-    private static String line(String label, @Nullable String value) {
-        return value == null ? "" : String.format(Locale.ROOT, "%-16s%s\n", label, value);
     }
 
     /** Why nothing is transferred. */

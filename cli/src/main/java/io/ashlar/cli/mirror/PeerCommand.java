@@ -82,8 +82,8 @@ final class PeerCommand {
                 "peer " + name + " changed\n");
     }
 
-    @Command(name = "remove", description = "Remove a peer, and revoke its token.")
-    void remove(
+    @Command(name = "delete", description = "Delete a peer, and revoke its token.")
+    void delete(
             @Mixin Connection connection,
             @Mixin Confirmation confirmation,
             @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
@@ -94,8 +94,8 @@ final class PeerCommand {
                     boolean isForced) {
         confirmation.change(
                 connection,
-                new Confirmation.Action("remove peer " + name, false),
+                new Confirmation.Action("delete peer " + name, false),
                 Api.removeMirrorPeer(name, isForced),
-                "peer " + name + " removed\n");
+                "peer " + name + " deleted\n");
     }
 }

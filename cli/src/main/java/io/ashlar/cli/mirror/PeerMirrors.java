@@ -85,7 +85,7 @@ final class PeerMirrors {
         finish();
     }
 
-    /** One mirror that cannot be promoted does not keep the others' hosts waiting. */
+    /** A mirror that cannot be promoted does not block the others. */
     void promote(boolean isForced) {
         List<String> standby =
                 names(mirror ->

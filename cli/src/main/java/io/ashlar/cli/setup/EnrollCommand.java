@@ -24,9 +24,7 @@ import picocli.CommandLine.Spec;
                     + " starts."
         })
 public final class EnrollCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Option(
             names = "--token",

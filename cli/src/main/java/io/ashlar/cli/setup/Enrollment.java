@@ -42,7 +42,7 @@ public final class Enrollment {
      *
      * @param address the IP address of the node's API
      * @param mayReplace whether the id may be in use; the key that it had is then revoked
-     * @param names further ones for the certificate
+     * @param names additional names for the certificate
      */
     public Result redeem(
             int node,

@@ -33,9 +33,7 @@ import picocli.CommandLine.Spec;
 public final class InitCommand implements Runnable {
     private static final Set<Integer> VOTER_COUNTS = Set.of(1, 3, 5, 7);
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Mixin private SetupOptions.OfNewNode options = new SetupOptions.OfNewNode();
 

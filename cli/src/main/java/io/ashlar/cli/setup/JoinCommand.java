@@ -40,9 +40,7 @@ import picocli.CommandLine.Spec;
 public final class JoinCommand implements Runnable {
     private static final int WITNESS_FORMAT = 3;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Mixin private SetupOptions.OfNewNode options = new SetupOptions.OfNewNode();
 

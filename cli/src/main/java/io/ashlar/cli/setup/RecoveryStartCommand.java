@@ -21,9 +21,7 @@ import picocli.CommandLine.Spec;
                     + " Every other node is refused afterwards, until 'ashlar node rejoin' is run on it."
         })
 public final class RecoveryStartCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Mixin private ConfigOption config = new ConfigOption();
 
@@ -46,7 +44,7 @@ public final class RecoveryStartCommand implements Runnable {
     @Option(
             names = "--accept-data-loss",
             description =
-                    "Go on even if a placement group has no up-to-date replica, or the survey of a witness is missing; the affected volumes are held.")
+                    "Continue even if a placement group has no up-to-date replica, or the survey of a witness is missing; the affected volumes are held.")
     private boolean acceptsLoss;
 
     @Override

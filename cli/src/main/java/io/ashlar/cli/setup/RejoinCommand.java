@@ -34,9 +34,7 @@ public final class RejoinCommand implements Runnable {
     /** In the metadata directory; the node rejoins when it finds it. */
     private static final String MARKER = "rejoin";
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Mixin private SetupOptions.OfFormerNode options = new SetupOptions.OfFormerNode();
 

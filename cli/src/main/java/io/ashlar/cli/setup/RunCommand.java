@@ -23,9 +23,7 @@ import picocli.CommandLine.Spec;
             "SIGTERM starts a graceful shutdown. The exit code is 2 for a wrong configuration."
         })
 public final class RunCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Mixin private ConfigOption config = new ConfigOption();
 

@@ -18,9 +18,7 @@ import picocli.CommandLine.Spec;
                     + " the others at once. Hosts wait during that restart."
         })
 public final class SecureCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Mixin private ConfigOption config = new ConfigOption();
 

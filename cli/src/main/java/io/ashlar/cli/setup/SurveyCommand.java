@@ -18,9 +18,7 @@ import picocli.CommandLine.Spec;
             "Copy the file to the node that runs 'ashlar recovery start'. It has the control state with its secrets, and no volume data."
         })
 public final class SurveyCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
     @Mixin private ConfigOption config = new ConfigOption();
 

@@ -13,24 +13,21 @@ public final class CapacityText {
     private CapacityText() {}
 
     public static String all(Schemas.Capacity capacity) {
-        StringBuilder text = new StringBuilder();
-        text.append("capacity  ").append(size(capacity.capacityBytes()));
-        text.append(", all copies counted\n");
-        text.append("used      ").append(size(capacity.usedBytes())).append('\n');
-        text.append("promised  ").append(size(capacity.promisedBytes()));
-        text.append(", if hosts filled every volume\n");
-        text.append("left      ").append(size(capacity.leftBytes())).append('\n');
-        text.append("full      ").append(filling(capacity.filling())).append('\n');
+        Fields text = new Fields(10);
+        text.add("capacity", size(capacity.capacityBytes()) + ", all replicas counted");
+        text.add("used", size(capacity.usedBytes()));
+        text.add("promised", size(capacity.promisedBytes()) + ", if hosts filled every volume");
+        text.add("left", size(capacity.leftBytes()));
+        text.add("full", filling(capacity.filling()));
         if (!capacity.silent().isEmpty()) {
-            text.append("unknown   nodes ")
-                    .append(
-                            capacity.silent().stream()
-                                    .map(String::valueOf)
-                                    .collect(Collectors.joining(", ")))
-                    .append(" do not answer, and are not counted\n");
+            String nodes =
+                    capacity.silent().stream()
+                            .map(String::valueOf)
+                            .collect(Collectors.joining(", "));
+            text.format("unknown", "nodes %s do not answer, and are not counted", nodes);
         }
         Table pools =
-                new Table("POOL", "COPIES", "USED ABOUT", "PROMISED", "OF IT TRASH", "CAN TAKE");
+                new Table("POOL", "REPLICAS", "USED ABOUT", "PROMISED", "OF IT TRASH", "CAN TAKE");
         for (Schemas.PoolCapacity pool : capacity.pools()) {
             pools.row(
                     pool.name(),
@@ -50,16 +47,9 @@ public final class CapacityText {
                     size(domain.promisedBytes()),
                     size(domain.leftBytes()));
         }
-        text.append('\n')
-                .append(pools.render())
-                .append(encoded(capacity.pools()))
-                .append('\n')
-                .append(classes(capacity.deviceClasses()))
-                .append(domains.render());
-        if (capacity.loss() != null) {
-            text.append('\n').append(loss(capacity.loss()));
-        }
-        return text.toString();
+        text.append("\n" + pools.render() + encoded(capacity.pools()));
+        text.append("\n" + classes(capacity.deviceClasses()) + domains.render());
+        return text + (capacity.loss() == null ? "" : "\n" + loss(capacity.loss()));
     }
 
     private static String classes(@Nullable List<Schemas.ClassCapacity> classes) {
@@ -117,17 +107,16 @@ public final class CapacityText {
     }
 
     private static String loss(Schemas.Loss loss) {
-        StringBuilder text = new StringBuilder();
-        text.append("without node ").append(loss.node()).append('\n');
-        text.append("  capacity  ").append(size(loss.capacityBytes())).append('\n');
-        text.append("  left      ").append(size(loss.leftBytes())).append('\n');
-        text.append("  at once   ")
-                .append(loss.unavailableGroups())
-                .append(" placement groups refuse writes, of ")
-                .append(loss.lostGroups())
-                .append(" no copy is in sync\n");
-        loss.problems().forEach(each -> text.append("  PROBLEM   ").append(each).append('\n'));
-        return text.toString();
+        Fields text = new Fields(12);
+        text.add("  capacity", size(loss.capacityBytes()));
+        text.add("  left", size(loss.leftBytes()));
+        text.format(
+                "  at once",
+                "%s placement groups refuse writes, of %s no replica is in sync",
+                loss.unavailableGroups(),
+                loss.lostGroups());
+        loss.problems().forEach(each -> text.add("  PROBLEM", each));
+        return "without node " + loss.node() + "\n" + text;
     }
 
     private static String size(long bytes) {

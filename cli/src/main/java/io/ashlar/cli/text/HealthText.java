@@ -42,27 +42,19 @@ public final class HealthText {
     }
 
     /** It follows its cause. */
-    private static String consequence(Condition condition) {
-        return "  result  %s %s  %s%s\n          %s\n          %s\n"
-                .formatted(
-                        condition.severity(),
-                        condition.code(),
-                        condition.subject(),
-                        condition.mutedUntil() == null ? "" : "  (muted)",
-                        condition.message(),
-                        condition.remedy());
+    private static String consequence(Condition each) {
+        return "  result  %s %s\n          %s\n          %s\n"
+                .formatted(each.severity(), title(each), each.message(), each.remedy());
     }
 
-    private static String condition(Condition condition) {
-        return "%-8s  %s  %s%s\n  problem %s\n  effect  %s\n  remedy  %s\n"
+    private static String condition(Condition each) {
+        return "%-8s  %s\n  problem %s\n  effect  %s\n  remedy  %s\n"
                 .formatted(
-                        condition.severity(),
-                        condition.code(),
-                        condition.subject(),
-                        condition.mutedUntil() == null ? "" : "  (muted)",
-                        condition.message(),
-                        condition.effect(),
-                        condition.remedy());
+                        each.severity(), title(each), each.message(), each.effect(), each.remedy());
+    }
+
+    private static String title(Condition each) {
+        return each.code() + "  " + each.subject() + (each.mutedUntil() == null ? "" : "  (muted)");
     }
 
     public static String mute(Mute mute) {

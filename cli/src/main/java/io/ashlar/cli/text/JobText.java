@@ -11,15 +11,9 @@ public final class JobText {
 
     /** One line about a job, for the cluster's status. */
     public static String line(Schemas.Job job) {
-        return job.id()
-                + ": "
-                + what(job)
-                + ", "
-                + job.state().toLowerCase(Locale.ROOT)
-                + ", "
-                + progress(job)
-                + (job.note() == null ? "" : "; " + job.note())
-                + "\n";
+        String state = job.state().toLowerCase(Locale.ROOT);
+        String note = job.note() == null ? "" : "; " + job.note();
+        return "%s: %s, %s, %s%s".formatted(job.id(), what(job), state, progress(job), note);
     }
 
     public static String what(Schemas.Job job) {

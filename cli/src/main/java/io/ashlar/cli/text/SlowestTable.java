@@ -40,7 +40,7 @@ public final class SlowestTable {
                         "TO GROUP",
                         "GROUP",
                         "DEVICE",
-                        "COPIES",
+                        "REPLICAS",
                         "ANSWERED LAST");
         for (Schemas.SlowCommand command : slowest.commands()) {
             List<Object> cells =

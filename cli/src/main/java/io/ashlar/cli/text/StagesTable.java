@@ -22,7 +22,7 @@ public final class StagesTable {
                         "TO GROUP",
                         "GROUP",
                         "DEVICE",
-                        "COPIES");
+                        "REPLICAS");
         for (Schemas.VolumeActivity volume : volumes) {
             row(table, volume, "reads", volume.reads());
             row(table, volume, "writes", volume.writes());
@@ -41,7 +41,7 @@ public final class StagesTable {
         }
     }
 
-    /** The stages' times, in the order of the columns. */
+    /** The latency of each stage, in the order of the columns. */
     static List<Double> inOrder(Stages stages) {
         return List.of(
                 stages.hostDataMillis(),

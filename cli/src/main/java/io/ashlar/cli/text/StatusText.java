@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -21,73 +20,49 @@ public final class StatusText {
 
     public static String status(Schemas.Status status) {
         Schemas.Groups groups = status.placementGroups();
-        StringBuilder text = new StringBuilder();
-        text.append("cluster   ").append(status.cluster()).append('\n');
-        text.append("health    ").append(health(status));
-        if (!status.inTouch()) {
-            text.append(" (node ")
-                    .append(status.respondent())
-                    .append(" has no contact with a leader; what follows may be stale)");
-        }
-        text.append('\n');
-        text.append("target    ").append(status.target()).append('\n');
-        if (status.subsystemNqn() != null) {
-            text.append("subsystem ").append(status.subsystemNqn()).append('\n');
-        }
-        text.append("leader    ")
-                .append(status.leader() == null ? "none known" : "node " + status.leader())
-                .append(", term ")
-                .append(status.term())
-                .append('\n');
-        if (status.failoverTimers() != null) {
-            text.append("failover  ").append(status.failoverTimers()).append(" timers\n");
-        }
-        text.append("groups    ")
-                .append(groups.total())
-                .append(": ")
-                .append(groups.healthy())
-                .append(" healthy, ")
-                .append(groups.degraded())
-                .append(" degraded, ")
-                .append(groups.unavailable())
-                .append(" unavailable\n");
-        groups.reasons()
-                .forEach((reason, count) ->
-                        text.append("          ")
-                                .append(count)
-                                .append(": ")
-                                .append(reason)
-                                .append('\n'));
-        text.append(copying(status.copying()));
-        text.append("space     ")
-                .append(ByteSize.format(status.space().usedBytes()))
-                .append(" used of ")
-                .append(ByteSize.format(status.space().capacityBytes()))
-                .append(", all copies counted\n");
-        text.append(fileSystems(status.nodes()));
+        String stale =
+                " (node %s has no contact with a leader; what follows may be stale)"
+                        .formatted(status.respondent());
+        String leader = status.leader() == null ? "none known" : "node " + status.leader();
+        Fields text = new Fields(10);
+        text.add("cluster", status.cluster());
+        text.add("health", health(status) + (status.inTouch() ? "" : stale));
+        text.add("target", status.target());
+        text.add("subsystem", status.subsystemNqn());
+        text.format("leader", "%s, term %s", leader, status.term());
+        text.format("failover", "%s timers", status.failoverTimers());
+        text.add("groups", groups.total() + ": " + counts(groups));
+        groups.reasons().forEach((reason, count) -> text.add("", count + ": " + reason));
+        text.add("copying", copying(status.copying()));
+        text.format(
+                "space",
+                "%s used of %s, all replicas counted",
+                size(status.space().usedBytes()),
+                size(status.space().capacityBytes()));
+        text.add("", fileSystems(status.nodes()));
         text.append(UpgradeText.summary(status));
-        status.warnings()
-                .forEach(warning -> text.append("WARNING   ").append(warning).append('\n'));
+        status.warnings().forEach(warning -> text.add("WARNING", warning));
         if (status.health() != Schemas.Health.HEALTHY
                 || !status.warnings().isEmpty()
                 || !codes(status).isEmpty()) {
-            text.append("          'ashlar health' explains the effects and remedies\n");
+            text.add("", "'ashlar health' explains the effects and remedies");
         }
         if (status.jobs() != null) {
-            status.jobs().forEach(job -> text.append("job       ").append(JobText.line(job)));
+            status.jobs().forEach(job -> text.add("job", JobText.line(job)));
         }
-        text.append('\n');
-        text.append(nodes(status.nodes()));
+        text.append("\n" + nodes(status.nodes()));
         for (Schemas.Node node : status.nodes()) {
             String left = left(node);
             if (!left.isEmpty()) {
-                text.append("\nnode ").append(node.id()).append('\n').append(left);
+                text.append("\nnode " + node.id() + "\n" + left);
             }
         }
-        if (!status.volumes().isEmpty()) {
-            text.append('\n').append(atAGlance(status.volumes()));
-        }
-        return text.toString();
+        return text + (status.volumes().isEmpty() ? "" : "\n" + atAGlance(status.volumes()));
+    }
+
+    private static String counts(Schemas.Groups groups) {
+        return "%s healthy, %s degraded, %s unavailable"
+                .formatted(groups.healthy(), groups.degraded(), groups.unavailable());
     }
 
     /**
@@ -107,9 +82,9 @@ public final class StatusText {
         return Objects.requireNonNullElse(status.healthCodes(), List.of());
     }
 
-    private static String copying(Schemas.@Nullable Copying copying) {
+    private static @Nullable String copying(Schemas.@Nullable Copying copying) {
         if (copying == null) {
-            return "";
+            return null;
         }
         Long seconds = copying.secondsLeft();
         String pace =
@@ -119,7 +94,7 @@ public final class StatusText {
                                 .formatted(
                                         Progress.size(copying.bytesPerSecond()),
                                         Progress.time(seconds));
-        return "copying   %s replicas, %s; %s\n"
+        return "%s replicas, %s; %s"
                 .formatted(copying.replicas(), Progress.size(copying.bytesLeft()), pace);
     }
 
@@ -142,7 +117,7 @@ public final class StatusText {
     }
 
     /** Shows the file system with the least free space, which fills first. */
-    private static String fileSystems(List<Schemas.Node> nodes) {
+    private static @Nullable String fileSystems(List<Schemas.Node> nodes) {
         Schemas.Node where = null;
         Schemas.Device tightest = null;
         long least = Long.MAX_VALUE;
@@ -157,35 +132,23 @@ public final class StatusText {
             }
         }
         if (where == null || tightest == null || tightest.fileSystemUsedBytes() == null) {
-            return "";
+            return null;
         }
-        return "          file systems: "
-                + ByteSize.format(least)
-                + " free, "
-                + ByteSize.format(tightest.fileSystemUsedBytes())
-                + " used on the fullest, "
-                + (tightest.directory() == null ? "a device" : tightest.directory())
-                + " of node "
-                + where.id()
-                + "\n";
+        String directory = Objects.requireNonNullElse(tightest.directory(), "a device");
+        return "file systems: %s free, %s used on the fullest, %s of node %s"
+                .formatted(
+                        size(least), size(tightest.fileSystemUsedBytes()), directory, where.id());
     }
 
     /** One line for a live display. */
     public static String line(Schemas.Status status) {
-        Schemas.Groups groups = status.placementGroups();
         String nodes =
                 status.nodes().stream()
                         .map(n -> n.id() + (n.up() ? n.leader() ? " leads" : " up" : " DOWN"))
                         .collect(Collectors.joining(", "));
-        return String.format(
-                Locale.ROOT,
-                "%s | nodes: %s | groups: %d healthy, %d degraded, %d unavailable | %s used",
-                health(status),
-                nodes,
-                groups.healthy(),
-                groups.degraded(),
-                groups.unavailable(),
-                ByteSize.format(status.space().usedBytes()));
+        String used = size(status.space().usedBytes());
+        return "%s | nodes: %s | groups: %s | %s used"
+                .formatted(health(status), nodes, counts(status.placementGroups()), used);
     }
 
     public static String nodes(List<Schemas.Node> nodes) {
@@ -249,39 +212,28 @@ public final class StatusText {
 
     public static String node(Schemas.Node node) {
         Schemas.Addresses a = node.addresses();
-        StringBuilder text = new StringBuilder();
-        text.append("node         ").append(node.id()).append('\n');
-        text.append("state        ").append(state(node)).append('\n');
-        text.append("incarnation  ").append(node.incarnation()).append('\n');
-        if (Boolean.TRUE.equals(node.witness())) {
-            text.append("role         witness\n");
-        }
-        if (node.site() != null) {
-            text.append("site         ").append(node.site()).append('\n');
-        }
-        text.append("domain       ").append(node.failureDomain()).append('\n');
-        text.append("weight       ").append(node.weight()).append('\n');
-        text.append("votes        ").append(node.voter() ? "yes" : "no").append('\n');
-        a.iscsiPortals()
-                .forEach(portal -> text.append("iscsi        ").append(portal).append('\n'));
-        a.nvmePortals().forEach(portal -> text.append("nvme         ").append(portal).append('\n'));
-        a.nvmeRdmaPortals()
-                .forEach(portal -> text.append("nvme/rdma    ").append(portal).append('\n'));
-        text.append("data         ").append(a.data()).append('\n');
-        text.append("liveness     ").append(a.liveness()).append('\n');
-        text.append("raft         ").append(a.raft()).append('\n');
-        text.append("api          ").append(a.api()).append('\n');
+        Fields text = new Fields(13);
+        text.add("node", node.id());
+        text.add("state", state(node));
+        text.add("incarnation", node.incarnation());
+        text.add("role", Boolean.TRUE.equals(node.witness()) ? "witness" : null);
+        text.add("site", node.site());
+        text.add("domain", node.failureDomain());
+        text.add("weight", node.weight());
+        text.add("votes", node.voter() ? "yes" : "no");
+        a.iscsiPortals().forEach(portal -> text.add("iscsi", portal));
+        a.nvmePortals().forEach(portal -> text.add("nvme", portal));
+        a.nvmeRdmaPortals().forEach(portal -> text.add("nvme/rdma", portal));
+        text.add("data", a.data());
+        text.add("liveness", a.liveness());
+        text.add("raft", a.raft());
+        text.add("api", a.api());
         if (node.links() != null) {
-            node.links()
-                    .forEach(link -> text.append("link         ").append(link(link)).append('\n'));
+            node.links().forEach(link -> text.add("link", link(link)));
         }
-        text.append("groups       leads ")
-                .append(node.primaries())
-                .append(", member of ")
-                .append(node.replicas())
-                .append('\n');
-        text.append("volumes      owns ").append(node.volumes()).append('\n');
-        text.append(left(node)).append('\n');
+        text.format("groups", "leads %s, member of %s", node.primaries(), node.replicas());
+        text.add("volumes", "owns " + node.volumes());
+        text.append(left(node) + "\n");
         Table table =
                 new Table(
                         "DEVICE", "USED", "CAPACITY", "FILE SYSTEM USED", "FREE", "CLASS", "STATE");
@@ -298,7 +250,7 @@ public final class StatusText {
                                     ? ""
                                     : ", index in " + device.indexDirectory()));
         }
-        return text.append(table.render()).append(DiskText.table(node.devices())).toString();
+        return text + table.render() + DiskText.table(node.devices());
     }
 
     private static String link(Schemas.DataLink link) {
@@ -315,36 +267,27 @@ public final class StatusText {
      * The groups and volumes that still have to move to or from a node; empty if there are none.
      */
     public static String left(Schemas.Node node) {
-        StringBuilder text = new StringBuilder();
+        Fields text = new Fields(13);
         int coming = node.planned() + node.leaving() - node.replicas();
-        if (coming > 0) {
-            text.append("to come      ").append(coming).append(" groups\n");
+        text.format("to come", "%s groups", coming > 0 ? coming : null);
+        boolean hasFragments = Boolean.TRUE.equals(node.fragments());
+        boolean isEmpty = node.replicas() + node.planned() + node.volumes() == 0 && !hasFragments;
+        if (!node.adminState().equals("DRAINING")) {
+            text.format("to go", "%s groups", node.leaving() > 0 ? node.leaving() : null);
+        } else if (isEmpty && node.voter()) {
+            text.add("to go", "its Raft vote; keep it running until the vote has moved");
+        } else if (isEmpty) {
+            text.add("to go", "nothing: it is empty, and can be stopped and removed");
+        } else {
+            String rest = (hasFragments ? "fragments, " : "") + size(node.devices(), true);
+            text.format(
+                    "to go",
+                    "%s groups, %s volumes, %s still on its devices",
+                    node.replicas(),
+                    node.volumes(),
+                    rest);
         }
-        boolean isEmpty =
-                node.replicas() + node.planned() + node.volumes() == 0
-                        && !Boolean.TRUE.equals(node.fragments());
-        if (node.adminState().equals("DRAINING") && isEmpty && node.voter()) {
-            text.append("to go        its Raft vote; keep it running until the vote has moved\n");
-        } else if (node.adminState().equals("DRAINING") && isEmpty) {
-            text.append("to go        nothing: it is empty, and can be stopped and removed\n");
-        } else if (node.adminState().equals("DRAINING")) {
-            text.append("to go        ")
-                    .append(node.replicas())
-                    .append(" groups, ")
-                    .append(node.volumes())
-                    .append(
-                            Boolean.TRUE.equals(node.fragments())
-                                    ? " volumes, fragments, "
-                                    : " volumes, ")
-                    .append(size(node.devices(), true))
-                    .append(" still on its devices\n");
-        } else if (node.leaving() > 0) {
-            text.append("to go        ").append(node.leaving()).append(" groups\n");
-        }
-        if (node.obstacle() != null) {
-            text.append("obstacle     ").append(node.obstacle()).append('\n');
-        }
-        return text.toString();
+        return text.add("obstacle", node.obstacle()).toString();
     }
 
     private static String deviceState(Schemas.Device device) {
@@ -396,90 +339,54 @@ public final class StatusText {
     }
 
     public static String volume(Schemas.Volume volume) {
-        StringBuilder text = new StringBuilder();
-        text.append("volume       ").append(volume.name()).append('\n');
-        text.append("id           ").append(volume.id()).append('\n');
-        text.append("identity     ").append(volume.identity()).append('\n');
-        text.append("size         ")
-                .append(ByteSize.format(volume.bytes()))
-                .append(" (")
-                .append(volume.bytes())
-                .append(" bytes)\n");
+        Fields text = new Fields(13);
+        text.add("volume", volume.name());
+        text.add("id", volume.id());
+        text.add("identity", volume.identity());
+        text.format("size", "%s (%s bytes)", size(volume.bytes()), volume.bytes());
         if (volume.usedBytes() != null) {
-            text.append("used         ")
-                    .append(ByteSize.format(volume.usedBytes()))
-                    .append(" at most, one copy counted\n");
+            text.add("used", size(volume.usedBytes()) + " at most, one replica counted");
         }
-        text.append("blocks       ")
-                .append(volume.logicalBlockBytes())
-                .append(" bytes, physical 4096\n");
-        text.append("pool         ").append(volume.pool()).append('\n');
-        text.append("health       ").append(word(volume.health())).append('\n');
-        text.append("owner        node ")
-                .append(volume.owner())
-                .append(", access epoch ")
-                .append(volume.accessEpoch())
-                .append('\n');
-        text.append("attached by  ").append(attachedBy(volume)).append('\n');
-        text.append("labels       ").append(VolumeText.labels(volume)).append('\n');
-        if (Boolean.TRUE.equals(volume.encrypted())) {
-            text.append("encrypted    yes\n");
-        }
-        if (volume.durability() != null) {
-            text.append("durability   ")
-                    .append(volume.durability())
-                    .append(", on the disks after a flush\n");
-        }
-        text.append("limits       ").append(VolumeText.qos(volume.qos())).append('\n');
-        if (volume.priority() != null) {
-            text.append("priority     ")
-                    .append(VolumeText.priority(volume.priority()))
-                    .append('\n');
-        }
-        if (volume.standbyOf() != null) {
-            text.append("standby      of mirror ")
-                    .append(volume.standbyOf())
-                    .append("; hosts see it after a failover\n");
-        }
-        if (volume.imported() != null) {
-            text.append("imported     up to ")
-                    .append(ByteSize.format(volume.imported()))
-                    .append(
-                            "; no host can use it until the import is complete, see 'ashlar volume import'\n");
-        }
-        if (volume.refused() != null) {
-            text.append("refused      ")
-                    .append(volume.refused())
-                    .append(" late parts of commands; see 'ashlar volume fence-proof'\n");
-        }
-        if (volume.reservations() != null) {
-            text.append("reserved     ").append(reserved(volume.reservations())).append('\n');
-        }
-        if (volume.writeProtectedBy() != null) {
-            text.append("writable     no, by ")
-                    .append(volume.writeProtectedBy())
-                    .append("; see 'ashlar volume clear-protection'\n");
-        }
-        text.append("chunks       ")
-                .append(volume.chunks())
-                .append(" of ")
-                .append(ByteSize.format(volume.chunkBytes()))
-                .append("\n\n");
-        Table table = new Table("NODE", "PRIMARY OF CHUNKS", "SHARE");
-        for (Map.Entry<Integer, Long> entry : volume.primaries().entrySet()) {
-            table.row(
-                    entry.getKey(),
-                    entry.getValue(),
-                    String.format(
-                            Locale.ROOT, "%.1f %%", 100.0 * entry.getValue() / volume.chunks()));
-        }
-        text.append(table.render());
-        if (!volume.mappings().isEmpty()) {
-            text.append('\n').append(mappings(volume.mappings()));
-        }
+        text.format("blocks", "%s bytes, physical 4096", volume.logicalBlockBytes());
+        text.add("pool", volume.pool());
+        text.add("health", word(volume.health()));
+        text.format("owner", "node %s, access epoch %s", volume.owner(), volume.accessEpoch());
+        text.add("attached by", attachedBy(volume));
+        text.add("labels", VolumeText.labels(volume));
+        text.add("encrypted", Boolean.TRUE.equals(volume.encrypted()) ? "yes" : null);
+        text.format("durability", "%s, on the disks after a flush", volume.durability());
+        text.add("limits", VolumeText.qos(volume.qos()));
+        text.add(
+                "priority",
+                volume.priority() == null ? null : VolumeText.priority(volume.priority()));
+        text.format("standby", "of mirror %s; hosts see it after a failover", volume.standbyOf());
+        text.format(
+                "imported",
+                "up to %s; no host can use it until the import is complete, see 'ashlar volume import'",
+                volume.imported() == null ? null : size(volume.imported()));
+        text.format(
+                "refused",
+                "%s late parts of commands; see 'ashlar volume fence-proof'",
+                volume.refused());
         Schemas.Reservations reservations = volume.reservations();
+        text.add("reserved", reservations == null ? null : reserved(reservations));
+        text.format(
+                "writable",
+                "no, by %s; see 'ashlar volume clear-protection'",
+                volume.writeProtectedBy());
+        text.format("chunks", "%s of %s", volume.chunks(), size((long) volume.chunkBytes()));
+        Table table = new Table("NODE", "PRIMARY OF CHUNKS", "SHARE");
+        volume.primaries()
+                .forEach((node, chunks) -> {
+                    double percent = 100.0 * chunks / volume.chunks();
+                    table.row(node, chunks, String.format(Locale.ROOT, "%.1f %%", percent));
+                });
+        text.append("\n" + table.render());
+        if (!volume.mappings().isEmpty()) {
+            text.append("\n" + mappings(volume.mappings()));
+        }
         if (reservations != null && !reservations.registrants().isEmpty()) {
-            text.append('\n').append(registrants(reservations.registrants()));
+            text.append("\n" + registrants(reservations.registrants()));
         }
         return text.toString();
     }
@@ -526,7 +433,7 @@ public final class StatusText {
                 new Table(
                         "POOL",
                         "GROUPS",
-                        "COPIES",
+                        "REPLICAS",
                         "IN SYNC MIN",
                         "COMPRESSION",
                         "VOLUMES",

@@ -28,17 +28,11 @@ import picocli.CommandLine.Spec;
             "Continue an interrupted import with --resume, or cancel it with --cancel VOLUME."
         })
 public final class ImportCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Spec private CommandSpec spec;
 
-    @Mixin
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Connection connection;
+    @Mixin private Connection connection;
 
-    @Mixin
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Confirmation confirmation;
+    @Mixin private Confirmation confirmation;
 
     @Parameters(
             index = "0",

@@ -14,16 +14,7 @@ import java.util.UUID;
 import tools.jackson.databind.JsonNode;
 
 /** The API calls that begin, finish and cancel the import into one volume. */
-final class ImportTarget {
-    private final ClusterClient client;
-    private final PrintWriter err;
-    private final String volume;
-
-    ImportTarget(ClusterClient client, PrintWriter err, String volume) {
-        this.client = client;
-        this.err = err;
-        this.volume = volume;
-    }
+record ImportTarget(ClusterClient client, PrintWriter err, String volume) {
 
     static long wholeBlocks(long bytes) {
         return Math.ceilDiv(bytes, Sizes.BLOCK_BYTES) * Sizes.BLOCK_BYTES;
@@ -77,16 +68,7 @@ final class ImportTarget {
             if (begun.isReady()) {
                 return begun;
             }
-            request =
-                    new Schemas.BeginImport(
-                            first.stream(),
-                            first.bytes(),
-                            first.logicalBlockBytes(),
-                            first.pool(),
-                            first.base(),
-                            first.snapshot(),
-                            true,
-                            first.encrypted());
+            request = first.toBuilder().resume(true).build();
         }
     }
 

@@ -13,7 +13,7 @@ const STAGES = [
   ["networkMillis", "To group", "To the placement group and back"],
   ["groupMillis", "Group", "Queueing in the placement group"],
   ["deviceMillis", "Device", "The disk of the replica that was asked"],
-  ["copiesMillis", "Copies", "Waiting for the other replicas"],
+  ["copiesMillis", "Replicas", "Waiting for the other replicas"],
 ];
 
 /** @param {VolumeActivity} activity */

@@ -110,7 +110,7 @@ final class EveryVerbIT {
                 verbs.run("backup list", "nas").path(0).path("id").asString(),
                 "--yes");
         assertThat(verbs.run("backup list", "nas")).hasSize(1);
-        verbs.run("backup repository remove", "nas");
+        verbs.run("backup repository delete", "nas");
         Waiting.until(
                 "the policy's snapshot is deleted",
                 TIMEOUT,
@@ -125,7 +125,7 @@ final class EveryVerbIT {
     private static void mirrors(Verbs verbs) throws Exception {
         verbs.run("mirror peer invite", "south");
         assertThat(verbs.run("mirror peer list")).hasSize(1);
-        verbs.run("mirror peer remove", "south");
+        verbs.run("mirror peer delete", "south");
         assertThat(verbs.run("mirror status")).isEmpty();
         // MirrorIT runs these, with a second cluster.
         List.of(
@@ -166,7 +166,7 @@ final class EveryVerbIT {
         verbs.run("pool set", "small", "--compression", "lz4");
         assertThat(verbs.run("pool show", "small").path("compression").asString()).isEqualTo("lz4");
         verbs.run("volume create", "one", "--size", "64MiB", "--pool", "small", "--any-host");
-        verbs.run("volume resize", "one", "128MiB");
+        verbs.run("volume resize", "one", "--size", "128MiB");
         verbs.run("volume resize", "one", "64MiB", "--shrink", "--yes");
         verbs.run("volume qos", "one", "--iops", "1000", "--bandwidth", "100MiB");
         verbs.run("volume qos", "one", "--none");
@@ -481,8 +481,8 @@ final class EveryVerbIT {
         verbs.run("lock cancel", "--all");
         assertThat(verbs.run("lock release", "vault").path("missingVotes").asInt()).isPositive();
         // NotificationIT runs these, with a mail server.
-        List.of("notify set", "notify test", "notify list", "notify remove").forEach(verbs::note);
+        List.of("notify set", "notify test", "notify list", "notify delete").forEach(verbs::note);
         // SingleSignOnIT runs these, with a provider.
-        List.of("sso set", "sso show", "sso off").forEach(verbs::note);
+        List.of("sso set", "sso show", "sso delete").forEach(verbs::note);
     }
 }
