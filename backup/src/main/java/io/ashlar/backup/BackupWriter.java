@@ -289,7 +289,7 @@ public final class BackupWriter {
         List<Manifest.CatalogEntry> catalog =
                 new ArrayList<>(last == null ? List.of() : last.catalog());
         Set<Long> deleted = RunListing.of(series).deleted();
-        // The predecessor stays, since the catalog is what names it.
+        // The predecessor stays, since the catalog references it.
         catalog.removeIf(entry ->
                 deleted.contains(entry.run()) && last != null && entry.run() != last.run());
         SortedMap<String, Long> volumes = new TreeMap<>();

@@ -144,7 +144,7 @@ public final class History {
     }
 
     /**
-     * Returns whether the object has these contents now. It looks first and reads back, since some
+     * Returns whether the object has these contents now. It checks first and reads back, since some
      * servers ignore the condition of a PUT.
      */
     private boolean putOrCompare(String name, byte[] contents) {
@@ -159,7 +159,10 @@ public final class History {
         }
     }
 
-    /** Removes a damaged object of that name first. If it must stay, the other copy does too. */
+    /**
+     * Removes a damaged object of that name first. If it cannot be removed, the other copy is kept
+     * too.
+     */
     private void store(String name, byte[] object, long run) {
         if (store.size(name).isPresent()) {
             byte[] present = intact(name, run);

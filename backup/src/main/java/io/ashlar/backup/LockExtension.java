@@ -21,10 +21,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Extends the object locks of what a repository's manifests name, one series at a time. Whatever
- * else the bucket has stays deletable. The progress is recorded in the repository, so any node
- * continues after an interruption. It is authenticated, so the bucket's credentials do not suffice
- * to make an extension skip objects. Not thread-safe.
+ * Extends the locks of the objects that a repository's manifests reference, one series at a time.
+ * Other objects in the bucket stay deletable. The progress is recorded in the repository, so any
+ * node continues after an interruption. It is authenticated, so the bucket's credentials do not
+ * suffice to make an extension skip objects. Not thread-safe.
  */
 final class LockExtension {
 
@@ -121,7 +121,10 @@ final class LockExtension {
         return progress.isComplete() && progress.untilSeconds() >= until.getEpochSecond();
     }
 
-    /** An interrupted pass for an earlier date comes first, since its rest has the oldest locks. */
+    /**
+     * An interrupted pass for an earlier date comes first, since its remaining objects have the
+     * oldest locks.
+     */
     private Progress progress(UUID series) {
         NavigableSet<Progress> known = recordsOf(series.toString());
         return known.isEmpty() || (known.last().isComplete() && !isDone(known.last()))

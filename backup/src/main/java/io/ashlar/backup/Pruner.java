@@ -20,10 +20,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Deletes what no backup of a series needs. The series' {@link History} is linear, and later runs
- * reference only what an earlier catalog does and objects with their own run number. So pruning
- * from any committed manifest is safe, however late it runs and whichever cluster does it. Not
- * thread-safe.
+ * Deletes the objects that no backup of a series references. The series' {@link History} is linear,
+ * and later runs reference only what an earlier catalog does and objects with their own run number.
+ * So pruning from any committed manifest is safe, however late it runs and whichever cluster does
+ * it. Not thread-safe.
  */
 public final class Pruner {
     private static final Pattern RUN = Pattern.compile("\\d{10}");

@@ -93,7 +93,8 @@ public record Retention(int last, int daily, int weekly, int monthly, Duration d
 
     /**
      * How many backups of a catalog were complete a whole delay ago. A catalog has only the times
-     * at which they began, so it is the next one's that proves it. Dates in the future are ignored.
+     * at which they began, so the start of the next backup proves completion. Dates in the future
+     * are ignored.
      */
     private int settledCount(List<CatalogEntry> catalog, long nowMillis) {
         int count = 0;

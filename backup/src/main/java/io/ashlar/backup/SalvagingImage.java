@@ -62,7 +62,7 @@ public final class SalvagingImage implements Image {
         }
     }
 
-    /** What has been replaced with zeros so far, in ascending order. */
+    /** The ranges that have been replaced with zeros so far, in ascending order. */
     public List<Range> damage() {
         List<Range> ranges = new ArrayList<>();
         damage.forEach((start, end) -> {

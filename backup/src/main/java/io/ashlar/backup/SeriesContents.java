@@ -14,7 +14,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a series has, as far as it is readable.
+ * The readable contents of a series.
  *
  * @param policy null if no manifest is readable
  * @param backups the retained ones, oldest first

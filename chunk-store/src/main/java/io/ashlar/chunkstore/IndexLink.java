@@ -27,7 +27,7 @@ public final class IndexLink {
         return exists(device) ? device.resolve(NAME) : device;
     }
 
-    /** What the link names; empty if there is none, or it cannot be read. */
+    /** The link's target; empty if there is none, or it cannot be read. */
     public static Optional<Path> target(Path device) {
         try {
             return Optional.of(Files.readSymbolicLink(device.resolve(NAME)));
@@ -36,7 +36,7 @@ public final class IndexLink {
         }
     }
 
-    /** What the link names, if that does not exist, as on a disk that is not mounted. */
+    /** The link's target, if that does not exist, as on a disk that is not mounted. */
     public static Optional<Path> missingTarget(Path device) {
         return target(device).filter(_ -> !Files.isDirectory(device.resolve(NAME)));
     }

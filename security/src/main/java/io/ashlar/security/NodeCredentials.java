@@ -34,7 +34,7 @@ public final class NodeCredentials {
     /**
      * Where the files are, and what the certificate must state.
      *
-     * @param names the IP address of the node's API, and then its further names
+     * @param names the IP address of the node's API, and then its additional names
      */
     public record Settings(
             TlsDirectory directory,
@@ -117,7 +117,7 @@ public final class NodeCredentials {
         return ca;
     }
 
-    /** What signs other nodes' certificates; empty on a witness. */
+    /** The CA that signs other nodes' certificates; empty on a witness. */
     public Optional<CertificateAuthority> authority() {
         return authority.filter(_ -> issuer.isEmpty());
     }

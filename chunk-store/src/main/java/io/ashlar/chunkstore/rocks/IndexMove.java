@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves the index and the journal of a closed device between its directory and another disk. The
- * {@link IndexLink} alone says which copy is current. It changes only when the other copy is
+ * {@link IndexLink} alone determines which copy is current. It changes only when the other copy is
  * complete and durable, so a move may be interrupted at any point.
  */
 public final class IndexMove {

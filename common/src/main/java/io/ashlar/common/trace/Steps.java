@@ -8,7 +8,7 @@ import io.ashlar.common.VolumeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the ingress, the owner and the placement group each know of a command. They share keys, so
+ * The timings of a command at the ingress, the owner and the placement group. They share keys, so
  * messages carry no trace data.
  */
 public final class Steps {

@@ -68,7 +68,10 @@ public record SsoSettings(
         return scopes.isEmpty() && clientSecret.isEmpty() ? 3 : 4;
     }
 
-    /** What the client secret is sealed for, so that no command can send it to another provider. */
+    /**
+     * The associated data of the sealed client secret, so that no command can send it to another
+     * provider.
+     */
     public String secretPurpose() {
         return "sso client secret " + issuer.length() + " " + issuer + clientId;
     }

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What is known about the fragments on a pool's holders (docs/protocol.md, "Fragment inventory").
- * It is empty before format version 4.
+ * The known state of the fragments on a pool's holders (docs/protocol.md, "Fragment inventory"). It
+ * is empty before format version 4.
  *
  * @param round rises whenever the fragments of another device must be verified
  * @param unchecked the groups that have not verified theirs in this round
@@ -87,7 +87,7 @@ public record FragmentInventory(
     public FragmentInventory adapted(
             PoolCoding former, PoolCoding coding, Map<NodeId, NodeRecord> nodes) {
         if (!coding.isActive()) {
-            // A primary would take a repeated number for the round that it has done.
+            // A primary would mistake a reused number for the round that it has completed.
             return new FragmentInventory(NONE.holders, round, GroupSet.EMPTY, false);
         }
         TreeMap<DeviceId, Holder> all = new TreeMap<>();
@@ -184,7 +184,7 @@ public record FragmentInventory(
         return needsRound ? reported.withNewRound(groups) : reported;
     }
 
-    /** After a recovery the maps may be older than the fragments, whatever the seals say. */
+    /** After a recovery the maps may be older than the fragments, regardless of the seals. */
     public FragmentInventory recovered() {
         TreeMap<DeviceId, Holder> all = new TreeMap<>(holders);
         all.replaceAll((_, holder) -> holder.of(NO_PROCESS, false));

@@ -114,7 +114,9 @@ public record PoolLayout(
                                         <= replicas / parts.size());
     }
 
-    /** What limits the replicas, as the end of a sentence about nodes; empty if nothing does. */
+    /**
+     * The constraints on the replicas, as the end of a sentence about nodes; empty if nothing does.
+     */
     public String describe() {
         return deviceClass.map(each -> " with " + each.text() + " devices").orElse("")
                 + (sites.isEmpty() ? "" : " in site " + String.join(" or ", sites));

@@ -43,7 +43,7 @@ public final class TimerChoice {
     private static final long WAIT_NANOS_MAX = Duration.ofDays(1).toNanos();
 
     /**
-     * What a heartbeat says.
+     * The contents of a heartbeat.
      *
      * @param timers those whose lease the sender will assume
      */

@@ -163,7 +163,7 @@ public final class Votes {
         Map<String, Integer> counts = new TreeMap<>();
         for (Voter voter : voters) {
             String site = state.siteOf(voter.node());
-            // A witness without a site counts as one of its own.
+            // A witness without a site counts as a separate site.
             counts.merge(
                     site.isEmpty() && state.isWitness(voter.node())
                             ? voter.node().toString()

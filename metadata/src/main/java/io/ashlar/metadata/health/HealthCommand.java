@@ -19,7 +19,8 @@ public sealed interface HealthCommand extends Command {
     record MuteHealth(HealthMute mute, long nowMillis) implements HealthCommand {}
 
     /**
-     * Creates, changes or deletes a channel. A changed one keeps what it was told.
+     * Creates, changes or deletes a channel. A changed channel keeps its record of sent
+     * notifications.
      *
      * @param expected its present settings; empty if it is new
      */

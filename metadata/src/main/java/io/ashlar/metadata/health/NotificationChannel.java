@@ -27,7 +27,7 @@ public record NotificationChannel(
         announced = List.copyOf(announced);
     }
 
-    /** What the settings are encrypted for. */
+    /** The associated data of the encrypted settings. */
     public static String purpose(String name) {
         return "notification channel " + name;
     }

@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** What a point records of a volume besides its data. */
+/** The attributes of a volume that a point records besides its data. */
 public record MirrorAttributes(String name, SortedMap<String, String> labels, QosLimits limits) {
     public MirrorAttributes {
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));

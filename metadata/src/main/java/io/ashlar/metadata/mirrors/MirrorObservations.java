@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a mirror's worker has last seen. It is stored so that health can report it after the peer is
- * lost.
+ * The latest observations of a mirror's worker. It is stored so that health can report it after the
+ * peer is lost.
  *
  * @param noPointSinceMillis since when there is no recovery point; 0 while there is one
  * @param backedUpOnPeer the volumes that are in one of the peer's backup policies

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The newest {@link Timeline} that a node has acted on. Raft's files cannot tell that: they do not
- * say which entries were committed, and a leader may replace them. Not thread-safe.
+ * The newest {@link Timeline} that a node has acted on. Raft's files do not show that: they do not
+ * record which entries were committed, and a leader may replace them. Not thread-safe.
  *
  * <pre>
  * version, 4 bytes; index, 8; CRC-32C of both, 4

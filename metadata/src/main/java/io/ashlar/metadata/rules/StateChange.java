@@ -16,8 +16,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What differs between the states before and after a command, found without a scan of the volumes.
- * The sets may also name objects that are unchanged, so a rule's result must not depend on that.
+ * The difference between the states before and after a command, found without a scan of the
+ * volumes. The sets may also name objects that are unchanged, so a rule's result must not depend on
+ * that.
  */
 public final class StateChange {
     private final ControlState before;

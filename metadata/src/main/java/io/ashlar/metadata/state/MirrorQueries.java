@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What the rest of the control state says about a mirror. */
+/** Queries about a mirror that need the rest of the control state. */
 public final class MirrorQueries {
     private MirrorQueries() {}
 

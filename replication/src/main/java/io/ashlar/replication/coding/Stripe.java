@@ -62,7 +62,7 @@ public record Stripe(
         return fragments.stream().allMatch(Fragment::isMissing);
     }
 
-    /** What is stored with a fragment: its stripe, without the other fragments' places. */
+    /** The metadata stored with a fragment: its stripe, without the other fragments' places. */
     public Stripe describing(int index, Fragment stored) {
         return new Stripe(
                         code,

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 
 /**
  * Points a stale stripe map at the fragments that have replaced its own (docs/protocol.md, "Stale
- * maps"). The map alone says which blocks are live. A successor only supplies a block of the same
- * layer, number and checksum.
+ * maps"). The map alone determines which blocks are live. A successor only supplies a block of the
+ * same layer, number and checksum.
  */
 public final class Successors {
     private record Block(long layer, int number, int checksum) {}

@@ -89,7 +89,7 @@ public final class FragmentSweep {
         this.shard = shard;
     }
 
-    /** Also sweeps when a pool has got, changed or lost its coding, and after a recovery. */
+    /** Also sweeps when a pool gains, changes or loses its erasure code, and after a recovery. */
     public void onView(ControlState view) {
         Map<Integer, Long> now =
                 view.pools().values().stream()

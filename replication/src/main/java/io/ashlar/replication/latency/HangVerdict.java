@@ -17,13 +17,13 @@ final class HangVerdict {
     private long limitNanos = FLASH_LIMIT_NANOS;
     private long stalledNanos;
 
-    /** What is left of the time in which it still counts as stalled. */
+    /** The remaining time in which it still counts as stalled. */
     private long lingerNanos;
 
     private long holdDownNanos = HOLD_DOWN_NANOS_MIN;
     private long holdDownLeftNanos;
 
-    /** What is left of the time in which a hang doubles the hold-down time. */
+    /** The remaining time in which a hang doubles the hold-down time. */
     private long relapseNanos;
 
     /**

@@ -204,7 +204,7 @@ public final class Leases {
         endNanos = NEVER;
     }
 
-    /** Gives up for good the leases from all heartbeats sent so far. */
+    /** Permanently gives up the leases from all heartbeats sent so far. */
     synchronized void release() {
         releasedNanos = clock.nanos();
     }

@@ -7,7 +7,7 @@ import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
 
 /**
- * What one owner has measured in a pool with a latency target since its last report. Broadcast with
+ * One owner's measurements of a pool with a latency target since its last report. Broadcast with
  * each ticket while it has active volumes. Queue depths count a command once per 32 KiB.
  *
  * @param active its volumes with recent I/O

@@ -10,7 +10,10 @@ import java.nio.file.Path;
  * @param directory in sysfs
  */
 record Session(Path directory, Target target, Portal portal, boolean isUp, Login login) {
-    /** What the session presents when it reconnects. That cannot be changed while it exists. */
+    /**
+     * The credentials that the session presents when it reconnects. That cannot be changed while it
+     * exists.
+     */
     enum Login {
         /** The same as a new session. */
         CURRENT,

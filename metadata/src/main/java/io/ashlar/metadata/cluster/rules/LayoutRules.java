@@ -146,8 +146,9 @@ public final class LayoutRules {
     }
 
     /**
-     * Why a pool cannot have its layout, or cannot survive what that promises; null if it can. The
-     * text follows the pool's name, and ends with a semicolon and the remedy.
+     * Why a pool cannot have its layout, or cannot survive the failures that the layout is meant
+     * for; null if it can. The text follows the pool's name, and ends with a semicolon and the
+     * remedy.
      */
     public static @Nullable String problem(ControlState state, Pool pool) {
         PoolLayout layout = pool.layout();

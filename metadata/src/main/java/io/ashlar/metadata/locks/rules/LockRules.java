@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What each {@link LockCommand} does. */
+/** The rules for each {@link LockCommand}. */
 public final class LockRules {
     private static final long VOTE_MILLIS = 3_600_000;
     private static final int VOTES_PER_NODE_MAX = 256;

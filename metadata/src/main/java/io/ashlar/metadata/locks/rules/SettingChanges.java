@@ -27,8 +27,8 @@ import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * Compares the settings of the objects whose weakening the cluster lock delays. What the cluster
- * records by itself, such as a schedule's last run, is no setting.
+ * Compares the settings of the objects whose weakening the cluster lock delays. Values that the
+ * cluster records automatically, such as a schedule's last run, are not settings.
  */
 final class SettingChanges {
     /** So that a long value cannot push the others out of a message. */

@@ -20,8 +20,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the copies the names, labels and limits of a point. What this cluster cannot apply never
- * keeps the point's data from arriving.
+ * Gives the copies the names, labels and limits of a point. An attribute that this cluster cannot
+ * apply never blocks the point's data.
  */
 final class MirrorAttributeRules {
     private MirrorAttributeRules() {}

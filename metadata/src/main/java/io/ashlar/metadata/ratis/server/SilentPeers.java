@@ -13,9 +13,9 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * What the nodes' heartbeats say about Raft's peers. Ratis's own timeouts are fixed when it starts,
- * and a voter rejects pre-votes until they have passed. Under the fast failover timers, a voter
- * grants one as soon as the leader has stopped answering heartbeats.
+ * The liveness of Raft's peers, according to the nodes' heartbeats. Ratis's own timeouts are fixed
+ * when it starts, and a voter rejects pre-votes until they have passed. Under the fast failover
+ * timers, a voter grants one as soon as the leader has stopped answering heartbeats.
  *
  * <p>Granting a pre-vote changes no Raft state, so safety does not depend on this. Thread-safe.
  */

@@ -13,7 +13,7 @@ import io.ashlar.metadata.volumes.VolumeTotals.Sum;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a volume's snapshots and clones allow. */
+/** Checks of the changes that a volume's snapshots and clones allow. */
 public final class LayerChecks {
     /** Maximum names listed in a message. */
     private static final int NAMED_MAX = 3;

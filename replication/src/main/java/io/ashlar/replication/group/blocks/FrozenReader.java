@@ -113,7 +113,7 @@ public final class FrozenReader {
         private final Runnable unavailable;
         private final Map<VolumeId, ChunkIndex> indexes = new TreeMap<>();
 
-        /** What has arrived, by its first block. */
+        /** The data that has arrived, by its first block. */
         private final TreeMap<Integer, Blocks> parts = new TreeMap<>();
 
         private int outstanding;
@@ -243,7 +243,7 @@ public final class FrozenReader {
             if (--outstanding > 0 || primary.isClosed()) {
                 return;
             }
-            // Blocks from fragments are verified, and stay right whatever happens to their stripe.
+            // Blocks from fragments are verified, and stay valid even if their stripe changes.
             boolean needsCheck =
                     isLost
                             || isUnavailable

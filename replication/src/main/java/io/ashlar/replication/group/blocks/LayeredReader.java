@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LayeredReader {
     /**
-     * What supplies the blocks that a volume's newest layer lacks.
+     * The sources of the blocks that a volume's newest layer lacks.
      *
      * @param spans newest first
      */

@@ -61,7 +61,7 @@ public final class StripeMaps {
     /** Least recently used first. */
     private final LinkedHashMap<ChunkId, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** What stands in for lost maps in reads, until they are replaced. */
+    /** Substitutes for lost maps in reads, until they are replaced. */
     private final Map<ChunkId, StripeMap> presumed = new HashMap<>();
 
     private int[] stamps = {};

@@ -32,8 +32,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies one chunk, repairs what it can, and says what is left (docs/protocol.md, "Recorded
- * damage"). It does not call back after the term has ended. Owned by the group's shard.
+ * Verifies one chunk, repairs what it can, and reports the remaining damage (docs/protocol.md,
+ * "Recorded damage"). It does not call back after the term has ended. Owned by the group's shard.
  *
  * <pre>
  *   repair ──unreadable blocks──▶ look for successors ──▶ salvage the readable blocks
@@ -56,7 +56,7 @@ final class ChunkCheck {
             boolean hasRemnants) {}
 
     /**
-     * What earlier checks have found.
+     * The findings of earlier checks.
      *
      * @param lost the chunk's blocks that may be lost
      */

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/** What the coding tasks of one term share. Owned by the group's shard. */
+/** The state that the coding tasks of one term share. Owned by the group's shard. */
 final class CodingTerm {
     private static final long BUDGET_POLL_NANOS = 20_000_000L;
 

@@ -70,7 +70,7 @@ final class DamageWatch {
     /** The chunks whose next check is due. */
     private final Deque<ChunkId> due = new ArrayDeque<>();
 
-    /** What earlier primaries have recorded, until {@link #walk} has checked it. */
+    /** The damage that earlier primaries have recorded, until {@link #walk} has checked it. */
     private GroupDamage inherited;
 
     private @Nullable GroupWalk walk;
@@ -317,7 +317,7 @@ final class DamageWatch {
         List<Range> former = formerRanges(id);
         List<Range> ranges = new ArrayList<>(result.ranges());
         if (!result.isConclusive()) {
-            // What a silent device was known to lack, it still lacks.
+            // Fragments known to be missing on an unresponsive device still count as missing.
             former.stream()
                     .filter(range -> range.kind() == Kind.LOST || result.ranges().isEmpty())
                     .filter(range ->
@@ -394,7 +394,7 @@ final class DamageWatch {
         List<Range> joined = GroupDamage.joined(all, countMax);
         List<Range> kept = joined;
         if (joined.size() > countMax) {
-            // The range with the most damaged fragments limits every promise.
+            // The range with the most damaged fragments determines the guaranteed redundancy.
             Range weakest = Collections.max(joined, Comparator.comparingInt(Range::fragments));
             kept =
                     Stream.concat(

@@ -145,7 +145,7 @@ final class StripeRepair {
         return movedBytes;
     }
 
-    /** What {@link #verify} has found, and {@link #repair} has made of it. */
+    /** The findings of {@link #verify}, and the result of {@link #repair}. */
     StripeCheck result() {
         return new StripeCheck(
                 verifiedBytes, found, isCommitted ? found - damaged.size() : 0, List.of());

@@ -47,7 +47,7 @@ public final class OwnedPart {
     /** Whether {@link OwnedBytes} has reserved memory for its reply. */
     boolean hasReplyMemory;
 
-    /** What it counts in its volume's window of parts in flight, or 0. */
+    /** Its cost in its volume's window of parts in flight, or 0. */
     public int windowCost;
 
     public State state = State.WAITING;
