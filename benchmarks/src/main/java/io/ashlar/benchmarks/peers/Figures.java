@@ -24,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class Figures {
     private static final String BEGIN = "<!-- bench peers -->";
     private static final String END = "<!-- end -->";
+    private static final String ON = "; on ";
     private static final String IDLE_WITH = "idle-with-";
     private static final List<String> LOADS =
             List.of(
@@ -87,8 +88,17 @@ final class Figures {
                                     .toArray(String[]::new));
         }
 
-        Optional<String> version(String store) {
-            String prefix = "- " + store + ": ";
+        /** A store's description, with its machine if that was another one. */
+        Optional<String> version(String store, String machine) {
+            String former = after("- On ").orElse(machine);
+            return after("- " + store + ": ")
+                    .map(text ->
+                            former.equals(machine) || text.contains(ON)
+                                    ? text
+                                    : text + ON + former);
+        }
+
+        private Optional<String> after(String prefix) {
             return lines.stream()
                     .filter(line -> line.startsWith(prefix))
                     .map(line -> line.substring(prefix.length()))
@@ -355,11 +365,12 @@ final class Figures {
     }
 
     private String versions(Earlier former) {
-        StringBuilder text = new StringBuilder("- On ").append(processors()).append("\n");
+        String machine = processors();
+        StringBuilder text = new StringBuilder("- On ").append(machine).append("\n");
         for (Contestant store : Contestant.values()) {
             Optional.ofNullable(stores.get(store.id()))
                     .map(Of::version)
-                    .or(() -> former.version(store.text()))
+                    .or(() -> former.version(store.text(), machine))
                     .ifPresent(version -> text.append("- " + store.text() + ": " + version + "\n"));
         }
         // The documentation's lines have at most 120 characters.

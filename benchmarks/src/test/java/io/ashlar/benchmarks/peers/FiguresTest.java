@@ -92,6 +92,20 @@ final class FiguresTest {
     }
 
     @Test
+    void namesTheMachineOfKeptResults() throws IOException {
+        Path page =
+                Files.writeString(
+                        directory.resolve("figures.md"),
+                        "<!-- bench peers -->\n- On an abacus\n- tgt, 1 copy: 1\n<!-- end -->");
+        var figures = new Figures(directory.resolve("figures.json"), false);
+
+        figures.publish(page);
+        figures.publish(page);
+
+        assertThat(Files.readString(page)).contains("- tgt, 1 copy: 1; on an abacus\n");
+    }
+
+    @Test
     void wrapsALongDescriptionOfAStore() {
         var figures = new Figures(directory.resolve("figures.json"), false);
         figures.put(Contestant.ASHLAR, "word ".repeat(23) + "end", Row.READ_4K_1, measured(1, 1));
