@@ -205,7 +205,7 @@ final class MessageBinding {
     /** The getter of a oneof's case. */
     private Optional<String> oneof(String name) {
         String getter = name.isEmpty() ? "" : "get" + Model.pascalCase(name) + "Case";
-        return ProtoField.method(messageType, getter, 0).map(Model::name);
+        return Model.method(messageType, getter, 0).map(Model::name);
     }
 
     private String bindRepeated(Part part, ProtoField field) {

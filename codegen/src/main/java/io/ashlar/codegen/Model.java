@@ -3,15 +3,18 @@ package io.ashlar.codegen;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.ElementKind;
+import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.element.Modifier;
 import javax.lang.model.element.RecordComponentElement;
 import javax.lang.model.element.TypeElement;
 import javax.lang.model.type.DeclaredType;
 import javax.lang.model.type.MirroredTypesException;
 import javax.lang.model.type.TypeMirror;
+import javax.lang.model.util.ElementFilter;
 
 /** Questions about the compiler's model of types, and the spellings of names. */
 final class Model {
@@ -36,6 +39,13 @@ final class Model {
 
     static List<? extends RecordComponentElement> components(TypeMirror record) {
         return element(record).getRecordComponents();
+    }
+
+    static Optional<ExecutableElement> method(TypeMirror type, String name, int parameters) {
+        return ElementFilter.methodsIn(element(type).getEnclosedElements()).stream()
+                .filter(method -> method.getSimpleName().contentEquals(name))
+                .filter(method -> method.getParameters().size() == parameters)
+                .findFirst();
     }
 
     static List<String> constants(TypeMirror enumeration) {

@@ -3,12 +3,9 @@ package io.ashlar.codegen;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import javax.lang.model.element.Element;
-import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.type.DeclaredType;
 import javax.lang.model.type.TypeMirror;
-import javax.lang.model.util.ElementFilter;
 
 /**
  * A field of a class that protoc has generated.
@@ -20,7 +17,8 @@ record ProtoField(String path, TypeMirror type, boolean isRepeated, boolean hasP
     private static final String NUMBER_SUFFIX = "_FIELD_NUMBER";
 
     static boolean isMessage(TypeMirror type) {
-        return type instanceof DeclaredType && method(type, "getDefaultInstance", 0).isPresent();
+        return type instanceof DeclaredType
+                && Model.method(type, "getDefaultInstance", 0).isPresent();
     }
 
     /** A message's fields, in the order of their declaration. */
@@ -31,9 +29,10 @@ record ProtoField(String path, TypeMirror type, boolean isRepeated, boolean hasP
                 String name =
                         Model.name(member).replace(NUMBER_SUFFIX, "").toLowerCase(Locale.ROOT);
                 String accessor = Model.pascalCase(name);
-                var indexed = method(message, "get" + accessor, 1);
-                var getter = indexed.or(() -> method(message, "get" + accessor, 0)).orElseThrow();
-                boolean hasPresence = method(message, "has" + accessor, 0).isPresent();
+                var indexed = Model.method(message, "get" + accessor, 1);
+                var getter =
+                        indexed.or(() -> Model.method(message, "get" + accessor, 0)).orElseThrow();
+                boolean hasPresence = Model.method(message, "has" + accessor, 0).isPresent();
                 fields.add(
                         new ProtoField(
                                 prefix + name,
@@ -43,13 +42,6 @@ record ProtoField(String path, TypeMirror type, boolean isRepeated, boolean hasP
             }
         }
         return fields;
-    }
-
-    static Optional<ExecutableElement> method(TypeMirror type, String name, int parameters) {
-        return ElementFilter.methodsIn(Model.element(type).getEnclosedElements()).stream()
-                .filter(method -> method.getSimpleName().contentEquals(name))
-                .filter(method -> method.getParameters().size() == parameters)
-                .findFirst();
     }
 
     /** The fields within this one. */

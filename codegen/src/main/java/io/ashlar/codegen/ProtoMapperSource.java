@@ -26,9 +26,6 @@ import javax.lang.model.util.Types;
 final class ProtoMapperSource {
     private static final String CLASS =
             """
-            // Generated from %s. Do not edit.
-            package %s;
-
             import java.util.Objects;
             import java.util.Optional;
 
@@ -97,7 +94,7 @@ final class ProtoMapperSource {
         if (!idleRules.isEmpty()) {
             throw new Mismatch("these exceptions apply to nothing: %s", idleRules);
         }
-        return CLASS.formatted(schema, schema.getEnclosingElement(), methods);
+        return CLASS.formatted(methods);
     }
 
     String newName(String stem) {

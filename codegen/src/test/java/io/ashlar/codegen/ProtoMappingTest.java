@@ -53,7 +53,7 @@ class ProtoMappingTest {
             var task =
                     compiler.getTask(
                             output, files, null, options, null, files.getJavaFileObjects(source));
-            task.setProcessors(List.of(new ProtoMappingProcessor()));
+            task.setProcessors(List.of(new CodecProcessor()));
             return task.call() ? "" : output.toString();
         }
     }

@@ -3,7 +3,10 @@ package io.ashlar.common.data;
 import io.ashlar.common.Check;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * Primitives of Ashlar's binary formats. Every read validates a declared length against the
@@ -58,6 +61,16 @@ public final class Wire {
         }
         need(in, (long) count * elementBytesMin);
         return count;
+    }
+
+    /** Reads a count of at most {@code max}, and that many elements of at least one byte. */
+    public static <T> List<T> readList(ByteBuf in, int max, Supplier<T> element) {
+        int count = readCount(in, max, 1);
+        List<T> list = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            list.add(element.get());
+        }
+        return list;
     }
 
     public static void writeUuid(ByteBuf out, UUID uuid) {

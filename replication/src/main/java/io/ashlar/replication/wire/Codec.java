@@ -4,6 +4,8 @@ import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
@@ -12,6 +14,8 @@ import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.Payload;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
+import io.ashlar.replication.SlowComponent;
+import io.ashlar.replication.coding.Fragment;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -82,6 +86,90 @@ public final class Codec {
             throw new WireFormatException("blocks " + first + "+" + count);
         }
         return new BlockRange(chunk, first, count);
+    }
+
+    static void writeNode(ByteBuf out, NodeId node) {
+        out.writeShort(node.value());
+    }
+
+    static NodeId readNode(ByteBuf in) {
+        int node = Wire.readShort(in);
+        if (node == 0) {
+            throw new WireFormatException("there is no node 0");
+        }
+        return new NodeId(node);
+    }
+
+    static void writeDevice(ByteBuf out, DeviceId device) {
+        Wire.writeUuid(out, device.value());
+    }
+
+    static DeviceId readDevice(ByteBuf in) {
+        return new DeviceId(Wire.readUuid(in));
+    }
+
+    static void writeSlowId(ByteBuf out, SlowComponent.Id id) {
+        switch (id) {
+            case SlowComponent.Node(NodeId node) -> out.writeByte(1).writeShort(node.value());
+            case SlowComponent.Link(NodeId lower, NodeId higher) ->
+                    out.writeByte(2).writeShort(lower.value()).writeShort(higher.value());
+            case SlowComponent.Device(NodeId node, DeviceId device) ->
+                    Wire.writeUuid(out.writeByte(3).writeShort(node.value()), device.value());
+        }
+    }
+
+    static SlowComponent.Id readSlowId(ByteBuf in) {
+        int kind = Wire.readByte(in);
+        NodeId node = readNode(in);
+        return switch (kind) {
+            case 1 -> new SlowComponent.Node(node);
+            case 2 -> {
+                NodeId higher = readNode(in);
+                if (higher.compareTo(node) <= 0) {
+                    throw new WireFormatException("a link from " + node + " to " + higher);
+                }
+                yield new SlowComponent.Link(node, higher);
+            }
+            case 3 -> new SlowComponent.Device(node, new DeviceId(Wire.readUuid(in)));
+            default -> throw new WireFormatException("no slow component of kind " + kind);
+        };
+    }
+
+    static void writeHome(ByteBuf out, PgId home) {
+        writePg(out, home);
+    }
+
+    static PgId readHome(ByteBuf in) {
+        PgId home = readPg(in);
+        if (!Fragment.isHome(home)) {
+            throw new WireFormatException("fragments in placement group " + home);
+        }
+        return home;
+    }
+
+    static void writeFragmentRange(ByteBuf out, BlockRange range) {
+        writeRange(out, range);
+    }
+
+    static BlockRange readFragmentRange(ByteBuf in) {
+        BlockRange range = readRange(in);
+        if (range.count() > Fragment.BLOCKS_MAX
+                || range.end() > Fragment.BLOCKS_MAX + Fragment.DESCRIPTION_BLOCKS_MAX) {
+            throw new WireFormatException("blocks " + range + " of a fragment");
+        }
+        return range;
+    }
+
+    static void writeStatus(ByteBuf out, FragmentMessage.Status status) {
+        out.writeByte(status.ordinal());
+    }
+
+    static FragmentMessage.Status readStatus(ByteBuf in) {
+        int code = Wire.readByte(in);
+        if (code >= FragmentMessage.Status.values().length) {
+            throw new WireFormatException("status " + code);
+        }
+        return FragmentMessage.Status.values()[code];
     }
 
     public static void writeRanges(ByteBuf out, List<BlockRange> ranges) {

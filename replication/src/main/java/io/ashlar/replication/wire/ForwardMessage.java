@@ -2,6 +2,7 @@ package io.ashlar.replication.wire;
 
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.LogEntry;
+import io.ashlar.codegen.Encoded;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Wire;
@@ -102,22 +103,8 @@ public sealed interface ForwardMessage extends GroupMessage {
     }
 
     /** The member no longer has the request that an entry referred to. */
-    record DataMissing(PgId pg, long primaryEpoch) implements ForwardMessage {
+    @Encoded(Codec.class)
+    record DataMissing(PgId pg, long primaryEpoch) implements ForwardMessage, DataMissingCodec {
         static final int TYPE = 0x0115;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(primaryEpoch);
-        }
-
-        static DataMissing decode(ByteBuf in) {
-            return new DataMissing(Codec.readPg(in), Wire.readLong(in));
-        }
     }
 }

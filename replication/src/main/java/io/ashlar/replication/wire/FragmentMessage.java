@@ -1,18 +1,19 @@
 package io.ashlar.replication.wire;
 
 import io.ashlar.chunkstore.Blocks;
+import io.ashlar.codegen.Encoded;
+import io.ashlar.codegen.Encoded.As;
+import io.ashlar.codegen.Encoded.Max;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.PgId;
-import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.Flow;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.coding.Fragment;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Messages between a group's primary and the nodes that hold its fragments (ADR 45). */
@@ -43,21 +44,10 @@ public sealed interface FragmentMessage extends PeerMessage {
     }
 
     /** Stores a whole fragment. It is answered when the fragment is durable and was read back. */
-    record Put(long id, DeviceId device, PgId home, ChunkId fragment, Blocks blocks)
-            implements FragmentMessage {
+    @Encoded(Codec.class)
+    record Put(long id, DeviceId device, @As("Home") PgId home, ChunkId fragment, Blocks blocks)
+            implements FragmentMessage, PutCodec {
         static final int TYPE = 0x0601;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            writeHead(out, id, device, home);
-            Codec.writeChunk(out, fragment);
-            Codec.writeBlocks(out, blocks);
-        }
 
         @Override
         public int selfCheckedBytes() {
@@ -71,24 +61,14 @@ public sealed interface FragmentMessage extends PeerMessage {
      * @param isReplacement whether it may use the device's headroom, because the same change of the
      *     map frees at least as much there
      */
-    record Store(Blocks description, boolean isReplacement, Put put) implements FragmentMessage {
+    @Encoded(Codec.class)
+    record Store(Blocks description, boolean isReplacement, Put put)
+            implements FragmentMessage, StoreCodec {
         static final int TYPE = 0x0606;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
 
         @Override
         public int wireVersion() {
             return FormatVersion.numbered(4).wire();
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writeBlocks(out, description);
-            out.writeBoolean(isReplacement);
-            put.encode(out);
         }
 
         @Override
@@ -100,107 +80,63 @@ public sealed interface FragmentMessage extends PeerMessage {
     /**
      * Asks which fragments of a chunk a device has. The reply's blocks are a {@link FragmentList}.
      */
-    record Find(long id, DeviceId device, PgId home, ChunkId chunk) implements FragmentMessage {
+    @Encoded(Codec.class)
+    record Find(long id, DeviceId device, @As("Home") PgId home, ChunkId chunk)
+            implements FragmentMessage, FindCodec {
         static final int TYPE = 0x0607;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
 
         @Override
         public int wireVersion() {
             return FormatVersion.numbered(4).wire();
         }
-
-        @Override
-        public void encode(ByteBuf out) {
-            writeHead(out, id, device, home);
-            Codec.writeChunk(out, chunk);
-        }
     }
 
     /** Reads blocks of a fragment, or only verifies them and returns their digest. */
-    record Get(long id, DeviceId device, PgId home, BlockRange range, boolean isOnlyDigest)
-            implements FragmentMessage {
+    @Encoded(Codec.class)
+    record Get(
+            long id,
+            DeviceId device,
+            @As("Home") PgId home,
+            @As("FragmentRange") BlockRange range,
+            boolean isOnlyDigest)
+            implements FragmentMessage, GetCodec {
         static final int TYPE = 0x0602;
 
         @Override
         public int wireVersion() {
             return FormatVersion.numbered(range.end() > Fragment.BLOCKS_MAX ? 4 : 3).wire();
         }
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            writeHead(out, id, device, home);
-            Codec.writeRange(out, range);
-            out.writeBoolean(isOnlyDigest);
-        }
     }
 
     /** Deletes fragments that no stripe map will name again. It has no reply. */
-    record Delete(DeviceId device, PgId home, List<ChunkId> fragments) implements FragmentMessage {
+    @Encoded(Codec.class)
+    record Delete(
+            DeviceId device, @As("Home") PgId home, @Max(FRAGMENTS_MAX) List<ChunkId> fragments)
+            implements FragmentMessage, DeleteCodec {
         static final int TYPE = 0x0603;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Wire.writeUuid(out, device.value());
-            Codec.writePg(out, home);
-            writeFragments(out, fragments);
-        }
     }
 
     /**
      * Lists stored fragments to their group's primary, which deletes those that it does not need.
      */
-    record Offer(long id, DeviceId device, PgId pg, List<ChunkId> fragments)
-            implements FragmentMessage {
+    @Encoded(Codec.class)
+    record Offer(long id, DeviceId device, PgId pg, @Max(FRAGMENTS_MAX) List<ChunkId> fragments)
+            implements FragmentMessage, OfferCodec {
         static final int TYPE = 0x0604;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            writeHead(out, id, device, pg);
-            writeFragments(out, fragments);
-        }
     }
 
     /**
      * @param incarnation of the process that sent the request
      * @param digest of the blocks; for an {@link Offer}, the number of fragments that are deleted
      */
+    @Encoded(Codec.class)
     record Reply(long incarnation, long id, Status status, int digest, Blocks blocks)
-            implements FragmentMessage {
+            implements FragmentMessage, ReplyCodec {
         static final int TYPE = 0x0605;
 
         /** A reply without blocks. */
         public static Reply of(long incarnation, long id, Status status, int digest) {
             return new Reply(incarnation, id, status, digest, Blocks.zeros(0));
-        }
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            out.writeLong(incarnation).writeLong(id).writeByte(status.ordinal()).writeInt(digest);
-            Codec.writeBlocks(out, blocks);
         }
 
         @Override
@@ -211,85 +147,14 @@ public sealed interface FragmentMessage extends PeerMessage {
 
     static FragmentMessage decode(int type, ByteBuf in) {
         return switch (type) {
-            case Put.TYPE -> readPut(in);
-            case Store.TYPE -> new Store(Codec.readBlocks(in), Wire.readBoolean(in), readPut(in));
-            case Find.TYPE ->
-                    new Find(Wire.readLong(in), readDevice(in), readHome(in), Codec.readChunk(in));
-            case Get.TYPE ->
-                    new Get(
-                            Wire.readLong(in),
-                            readDevice(in),
-                            readHome(in),
-                            readRange(in),
-                            Wire.readBoolean(in));
-            case Delete.TYPE -> new Delete(readDevice(in), readHome(in), readFragments(in));
-            case Offer.TYPE ->
-                    new Offer(
-                            Wire.readLong(in), readDevice(in), Codec.readPg(in), readFragments(in));
-            case Reply.TYPE ->
-                    new Reply(
-                            Wire.readLong(in),
-                            Wire.readLong(in),
-                            readStatus(in),
-                            Wire.readInt(in),
-                            Codec.readBlocks(in));
+            case Put.TYPE -> PutCodec.decode(in);
+            case Store.TYPE -> StoreCodec.decode(in);
+            case Find.TYPE -> FindCodec.decode(in);
+            case Get.TYPE -> GetCodec.decode(in);
+            case Delete.TYPE -> DeleteCodec.decode(in);
+            case Offer.TYPE -> OfferCodec.decode(in);
+            case Reply.TYPE -> ReplyCodec.decode(in);
             default -> throw new WireFormatException("message type " + type);
         };
-    }
-
-    private static Put readPut(ByteBuf in) {
-        return new Put(
-                Wire.readLong(in),
-                readDevice(in),
-                readHome(in),
-                Codec.readChunk(in),
-                Codec.readBlocks(in));
-    }
-
-    private static void writeHead(ByteBuf out, long id, DeviceId device, PgId pg) {
-        Wire.writeUuid(out.writeLong(id), device.value());
-        Codec.writePg(out, pg);
-    }
-
-    private static void writeFragments(ByteBuf out, List<ChunkId> fragments) {
-        out.writeInt(fragments.size());
-        fragments.forEach(fragment -> Codec.writeChunk(out, fragment));
-    }
-
-    private static DeviceId readDevice(ByteBuf in) {
-        return new DeviceId(Wire.readUuid(in));
-    }
-
-    private static PgId readHome(ByteBuf in) {
-        PgId home = Codec.readPg(in);
-        if (!Fragment.isHome(home)) {
-            throw new WireFormatException("fragments in placement group " + home);
-        }
-        return home;
-    }
-
-    private static BlockRange readRange(ByteBuf in) {
-        BlockRange range = Codec.readRange(in);
-        if (range.count() > Fragment.BLOCKS_MAX
-                || range.end() > Fragment.BLOCKS_MAX + Fragment.DESCRIPTION_BLOCKS_MAX) {
-            throw new WireFormatException("blocks " + range + " of a fragment");
-        }
-        return range;
-    }
-
-    private static List<ChunkId> readFragments(ByteBuf in) {
-        List<ChunkId> fragments = new ArrayList<>();
-        for (int left = Wire.readCount(in, FRAGMENTS_MAX, 3 * Long.BYTES); left > 0; left--) {
-            fragments.add(Codec.readChunk(in));
-        }
-        return fragments;
-    }
-
-    private static Status readStatus(ByteBuf in) {
-        int code = Wire.readByte(in);
-        if (code >= Status.values().length) {
-            throw new WireFormatException("status " + code);
-        }
-        return Status.values()[code];
     }
 }

@@ -2,17 +2,18 @@ package io.ashlar.replication.wire;
 
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.LogEntry;
+import io.ashlar.codegen.Encoded;
+import io.ashlar.codegen.Encoded.As;
+import io.ashlar.codegen.Encoded.Max;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
-import io.ashlar.common.FormatVersion;
 import io.ashlar.common.PgId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.Flow;
 import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A message between two replicas of a placement group. */
@@ -138,35 +139,11 @@ public sealed interface GroupMessage extends PeerMessage
      *     messages were lost
      * @param failed the member cannot store any more, and must be removed
      */
+    @Encoded(Codec.class)
     record PrepareAck(
             PgId pg, long epoch, long primaryEpoch, long durable, long next, boolean failed)
-            implements GroupMessage {
+            implements GroupMessage, PrepareAckCodec {
         static final int TYPE = 0x0102;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(epoch)
-                    .writeLong(primaryEpoch)
-                    .writeLong(durable)
-                    .writeLong(next)
-                    .writeBoolean(failed);
-        }
-
-        static PrepareAck decode(ByteBuf in) {
-            return new PrepareAck(
-                    Codec.readPg(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readBoolean(in));
-        }
     }
 
     /**
@@ -175,61 +152,19 @@ public sealed interface GroupMessage extends PeerMessage
      * @param incarnation the member's process. Another process on the same node ignores the
      *     request, since its log may have a gap
      */
+    @Encoded(Codec.class)
     record ReconcileRequest(
             PgId pg, long epoch, long primaryEpoch, long incarnation, long committed)
-            implements GroupMessage {
+            implements GroupMessage, ReconcileRequestCodec {
         static final int TYPE = 0x0103;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(epoch)
-                    .writeLong(primaryEpoch)
-                    .writeLong(incarnation)
-                    .writeLong(committed);
-        }
-
-        static ReconcileRequest decode(ByteBuf in) {
-            return new ReconcileRequest(
-                    Codec.readPg(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in));
-        }
     }
 
     /** A member's promise, with its entries above the requested commit point. */
+    @Encoded(Codec.class)
     record ReconcileReply(
             PgId pg, long epoch, long primaryEpoch, long lastSequence, List<LogEntry> entries)
-            implements GroupMessage {
+            implements GroupMessage, ReconcileReplyCodec {
         static final int TYPE = 0x0104;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(primaryEpoch).writeLong(lastSequence);
-            Codec.writeEntries(out, entries);
-        }
-
-        static ReconcileReply decode(ByteBuf in) {
-            return new ReconcileReply(
-                    Codec.readPg(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Codec.readEntries(in));
-        }
     }
 
     /**
@@ -243,6 +178,7 @@ public sealed interface GroupMessage extends PeerMessage
      * @param allDirty whether any block may be out of date
      * @param dirty further ranges that may be out of date
      */
+    @Encoded(Codec.class)
     record Join(
             PgId pg,
             long joinId,
@@ -254,37 +190,8 @@ public sealed interface GroupMessage extends PeerMessage
             long trusted,
             boolean allDirty,
             List<BlockRange> dirty)
-            implements GroupMessage {
+            implements GroupMessage, JoinCodec {
         static final int TYPE = 0x0105;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(joinId).writeLong(targetsIndex).writeLong(copyBytesMax);
-            Wire.writeUuid(out, device.value());
-            Codec.writeEntries(out, entries);
-            out.writeLong(committed).writeLong(trusted).writeBoolean(allDirty);
-            Codec.writeRanges(out, dirty);
-        }
-
-        static Join decode(ByteBuf in) {
-            return new Join(
-                    Codec.readPg(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    new DeviceId(Wire.readUuid(in)),
-                    Codec.readEntries(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readBoolean(in),
-                    Codec.readRanges(in));
-        }
     }
 
     /**
@@ -300,6 +207,7 @@ public sealed interface GroupMessage extends PeerMessage
      * @param device the device that the Join described. A process that has since moved the replica
      *     must ignore the message
      */
+    @Encoded(Codec.class)
     record LearnStart(
             PgId pg,
             DeviceId device,
@@ -312,76 +220,24 @@ public sealed interface GroupMessage extends PeerMessage
             long match,
             long nextSequence,
             List<BlockRange> dirty)
-            implements GroupMessage {
+            implements GroupMessage, LearnStartCodec {
         static final int TYPE = 0x0106;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            Wire.writeUuid(out, device.value());
-            out.writeLong(epoch).writeLong(primaryEpoch).writeLong(incarnation).writeLong(joinId);
-            out.writeLong(learnId).writeBoolean(full);
-            out.writeLong(match).writeLong(nextSequence);
-            Codec.writeRanges(out, dirty);
-        }
-
-        static LearnStart decode(ByteBuf in) {
-            return new LearnStart(
-                    Codec.readPg(in),
-                    new DeviceId(Wire.readUuid(in)),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readBoolean(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Codec.readRanges(in));
-        }
     }
 
     /** Digests of a part of the learner's chunks. */
-    record Inventory(PgId pg, long learnId, boolean last, List<ChunkDigest> chunks)
-            implements GroupMessage {
+    @Encoded(Codec.class)
+    record Inventory(
+            PgId pg,
+            long learnId,
+            boolean last,
+            @Max(Inventory.CHUNKS_MAX) List<ChunkDigest> chunks)
+            implements GroupMessage, InventoryCodec {
         static final int TYPE = 0x0107;
 
         /** Maximum chunks per message. */
         public static final int CHUNKS_MAX = 4_096;
 
         public record ChunkDigest(ChunkId chunk, long digest) {}
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(learnId).writeBoolean(last).writeInt(chunks.size());
-            for (ChunkDigest chunk : chunks) {
-                Codec.writeChunk(out, chunk.chunk);
-                out.writeLong(chunk.digest);
-            }
-        }
-
-        static Inventory decode(ByteBuf in) {
-            PgId pg = Codec.readPg(in);
-            long learnId = Wire.readLong(in);
-            boolean last = Wire.readBoolean(in);
-            int count = Wire.readCount(in, CHUNKS_MAX, 32);
-            List<ChunkDigest> chunks = new ArrayList<>(count);
-            for (int i = 0; i < count; i++) {
-                chunks.add(new ChunkDigest(Codec.readChunk(in), Wire.readLong(in)));
-            }
-            return new Inventory(pg, learnId, last, chunks);
-        }
     }
 
     /**
@@ -390,37 +246,23 @@ public sealed interface GroupMessage extends PeerMessage
      * @param blocks empty if no member has them intact, in which case the learner marks them as
      *     lost. Zero blocks are not transmitted
      */
+    @Encoded(Codec.class)
     record Copy(
-            PgId pg, long epoch, long primaryEpoch, long learnId, BlockRange range, Blocks blocks)
-            implements GroupMessage {
+            PgId pg,
+            long epoch,
+            long primaryEpoch,
+            long learnId,
+            BlockRange range,
+            @As("Sparse") Blocks blocks)
+            implements GroupMessage, CopyCodec {
         static final int TYPE = 0x0108;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(primaryEpoch).writeLong(learnId);
-            Codec.writeRange(out, range);
-            Codec.writeSparse(out, blocks);
-        }
 
         public boolean isLost() {
             return blocks.count() == 0;
         }
 
         static Copy decode(ByteBuf in) {
-            Copy copy =
-                    new Copy(
-                            Codec.readPg(in),
-                            Wire.readLong(in),
-                            Wire.readLong(in),
-                            Wire.readLong(in),
-                            Codec.readRange(in),
-                            Codec.readSparse(in));
+            Copy copy = CopyCodec.decode(in);
             if (copy.blocks.count() != copy.range.count() && !copy.isLost()) {
                 throw new WireFormatException(
                         "copy of " + copy.range + " with " + copy.blocks.count() + " blocks");
@@ -430,26 +272,13 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /** Confirms that a copy is durable on the learner. Copies are acknowledged in order. */
-    record CopyAck(PgId pg, long learnId, int bytes) implements GroupMessage {
+    @Encoded(Codec.class)
+    record CopyAck(PgId pg, long learnId, int bytes) implements GroupMessage, CopyAckCodec {
         static final int TYPE = 0x0109;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(learnId).writeInt(bytes);
-        }
-
-        static CopyAck decode(ByteBuf in) {
-            return new CopyAck(Codec.readPg(in), Wire.readLong(in), Wire.readInt(in));
-        }
     }
 
     /** Ends the copy phase. The learner adopts this log. */
+    @Encoded(Codec.class)
     record LearnDone(
             PgId pg,
             long epoch,
@@ -457,94 +286,29 @@ public sealed interface GroupMessage extends PeerMessage
             long learnId,
             long committed,
             List<LogEntry> entries)
-            implements GroupMessage {
+            implements GroupMessage, LearnDoneCodec {
         static final int TYPE = 0x010A;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(primaryEpoch).writeLong(learnId).writeLong(committed);
-            Codec.writeEntries(out, entries);
-        }
-
-        static LearnDone decode(ByteBuf in) {
-            return new LearnDone(
-                    Codec.readPg(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Codec.readEntries(in));
-        }
     }
 
     /** Confirms that the learner has durably caught up. */
-    record LearnDoneAck(PgId pg, long learnId) implements GroupMessage {
+    @Encoded(Codec.class)
+    record LearnDoneAck(PgId pg, long learnId) implements GroupMessage, LearnDoneAckCodec {
         static final int TYPE = 0x010B;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(learnId);
-        }
-
-        static LearnDoneAck decode(ByteBuf in) {
-            return new LearnDoneAck(Codec.readPg(in), Wire.readLong(in));
-        }
     }
 
     /**
      * The primary's keepalive during a catch-up. The learner replies with an empty {@link CopyAck}.
      */
-    record LearnWait(PgId pg, long learnId) implements GroupMessage {
+    @Encoded(Codec.class)
+    record LearnWait(PgId pg, long learnId) implements GroupMessage, LearnWaitCodec {
         static final int TYPE = 0x010F;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(learnId);
-        }
-
-        static LearnWait decode(ByteBuf in) {
-            return new LearnWait(Codec.readPg(in), Wire.readLong(in));
-        }
     }
 
     /** Announces the commit point, when there is no entry to carry it. */
+    @Encoded(Codec.class)
     record CommitNote(PgId pg, long epoch, long primaryEpoch, long committed)
-            implements GroupMessage {
+            implements GroupMessage, CommitNoteCodec {
         static final int TYPE = 0x010C;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(primaryEpoch).writeLong(committed);
-        }
-
-        static CommitNote decode(ByteBuf in) {
-            return new CommitNote(
-                    Codec.readPg(in), Wire.readLong(in), Wire.readLong(in), Wire.readLong(in));
-        }
     }
 
     /**
@@ -552,7 +316,9 @@ public sealed interface GroupMessage extends PeerMessage
      * From a secondary, with {@code fetchId} 0, it requests that the primary rewrite them. An older
      * primary sends a {@link FetchReply} instead, which the secondary ignores.
      */
-    record Fetch(PgId pg, long epoch, long fetchId, BlockRange range) implements GroupMessage {
+    @Encoded(Codec.class)
+    record Fetch(PgId pg, long epoch, long fetchId, BlockRange range)
+            implements GroupMessage, FetchCodec {
         static final int TYPE = 0x010D;
 
         /** Primaries number their fetches from 1. */
@@ -565,68 +331,22 @@ public sealed interface GroupMessage extends PeerMessage
         public boolean isRepairRequest() {
             return fetchId == REPAIR_ID;
         }
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(fetchId);
-            Codec.writeRange(out, range);
-        }
-
-        static Fetch decode(ByteBuf in) {
-            return new Fetch(
-                    Codec.readPg(in), Wire.readLong(in), Wire.readLong(in), Codec.readRange(in));
-        }
     }
 
     /** The member's blocks, or none if they are corrupt too. */
-    record FetchReply(PgId pg, long epoch, long fetchId, Blocks blocks) implements GroupMessage {
+    @Encoded(Codec.class)
+    record FetchReply(PgId pg, long epoch, long fetchId, Blocks blocks)
+            implements GroupMessage, FetchReplyCodec {
         static final int TYPE = 0x010E;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(fetchId);
-            Codec.writeBlocks(out, blocks);
-        }
-
-        static FetchReply decode(ByteBuf in) {
-            return new FetchReply(
-                    Codec.readPg(in), Wire.readLong(in), Wire.readLong(in), Codec.readBlocks(in));
-        }
     }
 
     /**
      * The primary has permanently ended its term, and serves and acknowledges nothing more. Any
      * secondary may take over immediately, without a grace period.
      */
-    record Resign(PgId pg, long epoch) implements GroupMessage {
+    @Encoded(Codec.class)
+    record Resign(PgId pg, long epoch) implements GroupMessage, ResignCodec {
         static final int TYPE = 0x0118;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(epoch);
-        }
-
-        static Resign decode(ByteBuf in) {
-            return new Resign(Codec.readPg(in), Wire.readLong(in));
-        }
     }
 
     /**
@@ -636,25 +356,10 @@ public sealed interface GroupMessage extends PeerMessage
      * @param sentNanos its clock; the lease starts at this time
      * @param viewIndex the log index of its view
      */
+    @Encoded(Codec.class)
     record ReadLeaseRequest(PgId pg, long primaryEpoch, long sentNanos, long viewIndex)
-            implements GroupMessage {
+            implements GroupMessage, ReadLeaseRequestCodec {
         static final int TYPE = 0x0110;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(primaryEpoch).writeLong(sentNanos).writeLong(viewIndex);
-        }
-
-        static ReadLeaseRequest decode(ByteBuf in) {
-            return new ReadLeaseRequest(
-                    Codec.readPg(in), Wire.readLong(in), Wire.readLong(in), Wire.readLong(in));
-        }
     }
 
     /**
@@ -663,121 +368,65 @@ public sealed interface GroupMessage extends PeerMessage
      * @param incarnation the requesting process; the grant is not valid for its successor
      * @param sentNanos echoed from the request
      */
+    @Encoded(Codec.class)
     record ReadLeaseGrant(PgId pg, long primaryEpoch, long incarnation, long sentNanos)
-            implements GroupMessage {
+            implements GroupMessage, ReadLeaseGrantCodec {
         static final int TYPE = 0x0111;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(primaryEpoch).writeLong(incarnation).writeLong(sentNanos);
-        }
-
-        static ReadLeaseGrant decode(ByteBuf in) {
-            return new ReadLeaseGrant(
-                    Codec.readPg(in), Wire.readLong(in), Wire.readLong(in), Wire.readLong(in));
-        }
     }
 
     /** Grants a read lease of the fast timers' duration. */
-    record ShortReadLeaseGrant(ReadLeaseGrant grant) implements GroupMessage {
+    @Encoded(value = Codec.class, since = 4)
+    record ShortReadLeaseGrant(ReadLeaseGrant grant)
+            implements GroupMessage, ShortReadLeaseGrantCodec {
         static final int TYPE = 0x0119;
 
         @Override
         public PgId pg() {
             return grant.pg();
         }
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public int wireVersion() {
-            return FormatVersion.numbered(4).wire();
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            grant.encode(out);
-        }
     }
 
     /** Recalls a read lease. The secondary must acknowledge. */
+    @Encoded(Codec.class)
     record Recall(PgId pg, long primaryEpoch, long incarnation, long recallId)
-            implements GroupMessage {
+            implements GroupMessage, RecallCodec {
         static final int TYPE = 0x0112;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(primaryEpoch).writeLong(incarnation).writeLong(recallId);
-        }
-
-        static Recall decode(ByteBuf in) {
-            return new Recall(
-                    Codec.readPg(in), Wire.readLong(in), Wire.readLong(in), Wire.readLong(in));
-        }
     }
 
     /** Confirms that the secondary has dropped its read lease. */
-    record Returned(PgId pg, long primaryEpoch, long recallId) implements GroupMessage {
+    @Encoded(Codec.class)
+    record Returned(PgId pg, long primaryEpoch, long recallId)
+            implements GroupMessage, ReturnedCodec {
         static final int TYPE = 0x0113;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(primaryEpoch).writeLong(recallId);
-        }
-
-        static Returned decode(ByteBuf in) {
-            return new Returned(Codec.readPg(in), Wire.readLong(in), Wire.readLong(in));
-        }
     }
 
     static GroupMessage decode(int type, ByteBuf in) {
         return switch (type) {
             case Prepare.TYPE -> Prepare.decode(in);
-            case PrepareAck.TYPE -> PrepareAck.decode(in);
-            case ReconcileRequest.TYPE -> ReconcileRequest.decode(in);
-            case ReconcileReply.TYPE -> ReconcileReply.decode(in);
-            case Join.TYPE -> Join.decode(in);
-            case LearnStart.TYPE -> LearnStart.decode(in);
-            case Inventory.TYPE -> Inventory.decode(in);
+            case PrepareAck.TYPE -> PrepareAckCodec.decode(in);
+            case ReconcileRequest.TYPE -> ReconcileRequestCodec.decode(in);
+            case ReconcileReply.TYPE -> ReconcileReplyCodec.decode(in);
+            case Join.TYPE -> JoinCodec.decode(in);
+            case LearnStart.TYPE -> LearnStartCodec.decode(in);
+            case Inventory.TYPE -> InventoryCodec.decode(in);
             case Copy.TYPE -> Copy.decode(in);
-            case CopyAck.TYPE -> CopyAck.decode(in);
-            case LearnDone.TYPE -> LearnDone.decode(in);
-            case LearnDoneAck.TYPE -> LearnDoneAck.decode(in);
-            case LearnWait.TYPE -> LearnWait.decode(in);
-            case CommitNote.TYPE -> CommitNote.decode(in);
-            case Fetch.TYPE -> Fetch.decode(in);
-            case FetchReply.TYPE -> FetchReply.decode(in);
-            case Resign.TYPE -> Resign.decode(in);
-            case ReadLeaseRequest.TYPE -> ReadLeaseRequest.decode(in);
-            case ReadLeaseGrant.TYPE -> ReadLeaseGrant.decode(in);
-            case ShortReadLeaseGrant.TYPE -> new ShortReadLeaseGrant(ReadLeaseGrant.decode(in));
-            case Recall.TYPE -> Recall.decode(in);
-            case Returned.TYPE -> Returned.decode(in);
+            case CopyAck.TYPE -> CopyAckCodec.decode(in);
+            case LearnDone.TYPE -> LearnDoneCodec.decode(in);
+            case LearnDoneAck.TYPE -> LearnDoneAckCodec.decode(in);
+            case LearnWait.TYPE -> LearnWaitCodec.decode(in);
+            case CommitNote.TYPE -> CommitNoteCodec.decode(in);
+            case Fetch.TYPE -> FetchCodec.decode(in);
+            case FetchReply.TYPE -> FetchReplyCodec.decode(in);
+            case Resign.TYPE -> ResignCodec.decode(in);
+            case ReadLeaseRequest.TYPE -> ReadLeaseRequestCodec.decode(in);
+            case ReadLeaseGrant.TYPE -> ReadLeaseGrantCodec.decode(in);
+            case ShortReadLeaseGrant.TYPE -> ShortReadLeaseGrantCodec.decode(in);
+            case Recall.TYPE -> RecallCodec.decode(in);
+            case Returned.TYPE -> ReturnedCodec.decode(in);
             case ForwardMessage.PrepareByReference.TYPE ->
                     ForwardMessage.PrepareByReference.decode(in);
-            case ForwardMessage.DataMissing.TYPE -> ForwardMessage.DataMissing.decode(in);
-            case ReconcileAfterSplit.TYPE -> ReconcileAfterSplit.decode(in);
+            case ForwardMessage.DataMissing.TYPE -> DataMissingCodec.decode(in);
+            case ReconcileAfterSplit.TYPE -> ReconcileAfterSplitCodec.decode(in);
             default -> ScrubMessage.decode(type, in);
         };
     }

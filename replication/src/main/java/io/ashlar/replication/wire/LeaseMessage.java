@@ -1,5 +1,7 @@
 package io.ashlar.replication.wire;
 
+import io.ashlar.codegen.Encoded;
+import io.ashlar.codegen.Encoded.Max;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
@@ -9,7 +11,6 @@ import io.ashlar.metadata.cluster.Timeline;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A lease message between two processes, on the liveness lane. */
@@ -27,31 +28,18 @@ public sealed interface LeaseMessage extends PeerMessage {
      *     groups, which would otherwise stall when it exits
      * @param unreachable the nodes from which the sender receives nothing
      */
+    @Encoded(Codec.class)
     record Heartbeat(
             long sentNanos,
             boolean isolated,
             boolean leaving,
             boolean wantsOut,
-            List<NodeId> unreachable)
-            implements LeaseMessage {
+            @Max(Limits.NODES_MAX) List<NodeId> unreachable)
+            implements LeaseMessage, HeartbeatCodec {
         static final int TYPE = 0x0201;
 
         public Heartbeat {
             unreachable = List.copyOf(unreachable);
-        }
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            out.writeLong(sentNanos)
-                    .writeBoolean(isolated)
-                    .writeBoolean(leaving)
-                    .writeBoolean(wantsOut);
-            writeNodes(out, unreachable);
         }
     }
 
@@ -61,23 +49,10 @@ public sealed interface LeaseMessage extends PeerMessage {
      *
      * @param isShort whether the sender will assume only the fast timers' lease
      */
-    record ReadyHeartbeat(boolean isShort, Heartbeat heartbeat) implements LeaseMessage {
+    @Encoded(value = Codec.class, since = 4)
+    record ReadyHeartbeat(boolean isShort, Heartbeat heartbeat)
+            implements LeaseMessage, ReadyHeartbeatCodec {
         static final int TYPE = 0x0208;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public int wireVersion() {
-            return FormatVersion.numbered(4).wire();
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            heartbeat.encode(out.writeBoolean(isShort));
-        }
     }
 
     /**
@@ -115,26 +90,13 @@ public sealed interface LeaseMessage extends PeerMessage {
      *
      * @param winners the nodes of the winning side that answer the sender, and are not isolated
      */
-    record Working(List<NodeId> winners) implements LeaseMessage {
+    @Encoded(value = Codec.class, since = 3)
+    record Working(@Max(Limits.NODES_MAX) List<NodeId> winners)
+            implements LeaseMessage, WorkingCodec {
         static final int TYPE = 0x0203;
 
         public Working {
             winners = List.copyOf(winners);
-        }
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public int wireVersion() {
-            return FormatVersion.numbered(3).wire();
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            writeNodes(out, winners);
         }
     }
 
@@ -143,26 +105,13 @@ public sealed interface LeaseMessage extends PeerMessage {
      *
      * @param devices those that are not
      */
-    record FullDevices(List<DeviceId> devices) implements LeaseMessage {
+    @Encoded(value = Codec.class, since = 3)
+    record FullDevices(@Max(Limits.DEVICES_PER_NODE_MAX) List<DeviceId> devices)
+            implements LeaseMessage, FullDevicesCodec {
         static final int TYPE = 0x0204;
 
         public FullDevices {
             devices = List.copyOf(devices);
-        }
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public int wireVersion() {
-            return FormatVersion.numbered(3).wire();
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            writeDevices(out, devices);
         }
     }
 
@@ -171,68 +120,29 @@ public sealed interface LeaseMessage extends PeerMessage {
      *
      * @param devices those that have none
      */
-    record LowDevices(List<DeviceId> devices) implements LeaseMessage {
+    @Encoded(value = Codec.class, since = 4)
+    record LowDevices(@Max(Limits.DEVICES_PER_NODE_MAX) List<DeviceId> devices)
+            implements LeaseMessage, LowDevicesCodec {
         static final int TYPE = 0x0205;
 
         public LowDevices {
             devices = List.copyOf(devices);
         }
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public int wireVersion() {
-            return FormatVersion.numbered(4).wire();
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            writeDevices(out, devices);
-        }
-    }
-
-    private static void writeDevices(ByteBuf out, List<DeviceId> devices) {
-        out.writeInt(devices.size());
-        devices.forEach(device -> Wire.writeUuid(out, device.value()));
-    }
-
-    private static List<DeviceId> readDevices(ByteBuf in) {
-        List<DeviceId> devices = new ArrayList<>();
-        for (int i = Wire.readCount(in, Limits.DEVICES_PER_NODE_MAX, 2 * Long.BYTES); i > 0; i--) {
-            devices.add(new DeviceId(Wire.readUuid(in)));
-        }
-        return devices;
     }
 
     /** The end of the sender's {@link Timeline}: its last segment, and the index of its view. */
-    record Position(Timeline.Segment segment, long index) implements LeaseMessage {
+    @Encoded(value = Codec.class, since = Timeline.FORMAT_VERSION)
+    record Position(Timeline.Segment segment, long index) implements LeaseMessage, PositionCodec {
         static final int TYPE = 0x0206;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public int wireVersion() {
-            return FormatVersion.numbered(Timeline.FORMAT_VERSION).wire();
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            out.writeLong(segment.term()).writeLong(segment.start()).writeLong(segment.id());
-            out.writeLong(index);
-        }
     }
 
     /**
      * The nodes whose heartbeats reach the sender while their data lane is silent. Sent when they
      * change, and with each heartbeat while there are any.
      */
-    record SilentData(List<NodeId> nodes) implements LeaseMessage {
+    @Encoded(value = Codec.class, since = SilentData.FORMAT)
+    record SilentData(@Max(Limits.NODES_MAX) List<NodeId> nodes)
+            implements LeaseMessage, SilentDataCodec {
         /** The format version from which nodes probe the data lane. */
         public static final int FORMAT = 4;
 
@@ -240,21 +150,6 @@ public sealed interface LeaseMessage extends PeerMessage {
 
         public SilentData {
             nodes = List.copyOf(nodes);
-        }
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public int wireVersion() {
-            return FormatVersion.numbered(FORMAT).wire();
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            writeNodes(out, nodes);
         }
     }
 
@@ -302,55 +197,21 @@ public sealed interface LeaseMessage extends PeerMessage {
         }
     }
 
-    private static void writeNodes(ByteBuf out, List<NodeId> nodes) {
-        out.writeInt(nodes.size());
-        nodes.forEach(node -> out.writeShort(node.value()));
-    }
-
-    private static List<NodeId> readNodes(ByteBuf in) {
-        int count = Wire.readCount(in, Limits.NODES_MAX, Short.BYTES);
-        List<NodeId> nodes = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            nodes.add(readNode(in));
-        }
-        return nodes;
-    }
-
-    static NodeId readNode(ByteBuf in) {
-        int node = Wire.readShort(in);
-        if (node == 0) {
-            throw new WireFormatException("there is no node 0");
-        }
-        return new NodeId(node);
-    }
-
     static LeaseMessage decode(int type, ByteBuf in) {
         return switch (type) {
-            case Heartbeat.TYPE ->
-                    new Heartbeat(
-                            Wire.readLong(in),
-                            Wire.readBoolean(in),
-                            Wire.readBoolean(in),
-                            Wire.readBoolean(in),
-                            readNodes(in));
+            case Heartbeat.TYPE -> HeartbeatCodec.decode(in);
+            case Position.TYPE -> PositionCodec.decode(in);
+            case SilentData.TYPE -> SilentDataCodec.decode(in);
+            case ReadyHeartbeat.TYPE -> ReadyHeartbeatCodec.decode(in);
+            case Working.TYPE -> WorkingCodec.decode(in);
+            case FullDevices.TYPE -> FullDevicesCodec.decode(in);
+            case LowDevices.TYPE -> LowDevicesCodec.decode(in);
             case HeartbeatReply.TYPE ->
                     new HeartbeatReply(
                             Wire.readLong(in),
                             Wire.readLong(in),
                             Wire.readLong(in),
                             Math.min(100, Wire.readByte(in)));
-            case Position.TYPE ->
-                    new Position(
-                            new Timeline.Segment(
-                                    Wire.readLong(in), Wire.readLong(in), Wire.readLong(in)),
-                            Wire.readLong(in));
-            case SilentData.TYPE -> new SilentData(readNodes(in));
-            case ReadyHeartbeat.TYPE ->
-                    new ReadyHeartbeat(
-                            Wire.readBoolean(in), (Heartbeat) decode(Heartbeat.TYPE, in));
-            case Working.TYPE -> new Working(readNodes(in));
-            case FullDevices.TYPE -> new FullDevices(readDevices(in));
-            case LowDevices.TYPE -> new LowDevices(readDevices(in));
             default -> Signal.of(type);
         };
     }

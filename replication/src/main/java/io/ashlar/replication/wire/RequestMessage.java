@@ -2,7 +2,6 @@ package io.ashlar.replication.wire;
 
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.FormatVersion;
-import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
@@ -323,7 +322,7 @@ public sealed interface RequestMessage extends PeerMessage {
                         }
                         case INSTALLED ->
                                 new PgReply.Installed(
-                                        new ProcessId(readNode(in), Wire.readLong(in)),
+                                        new ProcessId(Codec.readNode(in), Wire.readLong(in)),
                                         Wire.readLong(in));
                         case FENCED -> new PgReply.Fenced(Wire.readLong(in));
                         case BUSY -> new PgReply.Busy(Wire.readString(in, REASON_BYTES_MAX));
@@ -335,14 +334,6 @@ public sealed interface RequestMessage extends PeerMessage {
                         default -> throw new WireFormatException("no reply of kind " + kind);
                     };
             return new GroupResponse(incarnation, requestId, attempt, Optional.of(reply));
-        }
-
-        private static NodeId readNode(ByteBuf in) {
-            int node = Wire.readShort(in);
-            if (node == 0) {
-                throw new WireFormatException("node 0");
-            }
-            return new NodeId(node);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.ashlar.replication.wire;
 
 import io.ashlar.chunkstore.Inspection;
+import io.ashlar.codegen.Encoded;
+import io.ashlar.codegen.Encoded.Max;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
@@ -8,7 +10,6 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -32,83 +33,27 @@ public sealed interface ScrubMessage extends GroupMessage {
     long scrubId();
 
     /** Requests the group's chunks after the given one, or from the start. */
+    @Encoded(Codec.class)
     record ListChunks(PgId pg, long epoch, long scrubId, Optional<ChunkId> after)
-            implements ScrubMessage {
+            implements ScrubMessage, ListChunksCodec {
         static final int TYPE = 0x0120;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(scrubId).writeBoolean(after.isPresent());
-            after.ifPresent(chunk -> Codec.writeChunk(out, chunk));
-        }
-
-        static ListChunks decode(ByteBuf in) {
-            return new ListChunks(
-                    Codec.readPg(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readBoolean(in) ? Optional.of(Codec.readChunk(in)) : Optional.empty());
-        }
     }
 
     /** The member's next chunks, in order; fewer than {@link #CHUNKS_MAX} if there are no more. */
-    record Chunks(PgId pg, long epoch, long scrubId, List<ChunkId> chunks) implements ScrubMessage {
+    @Encoded(Codec.class)
+    record Chunks(PgId pg, long epoch, long scrubId, @Max(CHUNKS_MAX) List<ChunkId> chunks)
+            implements ScrubMessage, ChunksCodec {
         static final int TYPE = 0x0121;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(scrubId).writeInt(chunks.size());
-            chunks.forEach(chunk -> Codec.writeChunk(out, chunk));
-        }
-
-        static Chunks decode(ByteBuf in) {
-            PgId pg = Codec.readPg(in);
-            long epoch = Wire.readLong(in);
-            long scrubId = Wire.readLong(in);
-            int count = Wire.readCount(in, CHUNKS_MAX, 24);
-            List<ChunkId> chunks = new ArrayList<>(count);
-            for (int i = 0; i < count; i++) {
-                chunks.add(Codec.readChunk(in));
-            }
-            return new Chunks(pg, epoch, scrubId, chunks);
-        }
     }
 
     /** Requests the member's checksums for a range, which the primary keeps locked meanwhile. */
-    record Inspect(PgId pg, long epoch, long scrubId, BlockRange range) implements ScrubMessage {
+    @Encoded(Codec.class)
+    record Inspect(PgId pg, long epoch, long scrubId, BlockRange range)
+            implements ScrubMessage, InspectCodec {
         static final int TYPE = 0x0122;
 
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(scrubId);
-            Codec.writeRange(out, range);
-        }
-
         static Inspect decode(ByteBuf in) {
-            Inspect inspect =
-                    new Inspect(
-                            Codec.readPg(in),
-                            Wire.readLong(in),
-                            Wire.readLong(in),
-                            Codec.readRange(in));
+            Inspect inspect = InspectCodec.decode(in);
             if (inspect.range.count() > BLOCKS_MAX) {
                 throw new WireFormatException("inspection of " + inspect.range);
             }
@@ -151,8 +96,8 @@ public sealed interface ScrubMessage extends GroupMessage {
 
     static ScrubMessage decode(int type, ByteBuf in) {
         return switch (type) {
-            case ListChunks.TYPE -> ListChunks.decode(in);
-            case Chunks.TYPE -> Chunks.decode(in);
+            case ListChunks.TYPE -> ListChunksCodec.decode(in);
+            case Chunks.TYPE -> ChunksCodec.decode(in);
             case Inspect.TYPE -> Inspect.decode(in);
             case Inspected.TYPE -> Inspected.decode(in);
             default -> throw new WireFormatException("no group message of type " + type);

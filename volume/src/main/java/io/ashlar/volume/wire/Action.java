@@ -112,12 +112,12 @@ public sealed interface Action {
             case Write(long chunk, int offset, Payload data, int[] checksums) -> {
                 out.writeByte(2).writeLong(chunk).writeInt(offset);
                 Wire.writePayload(out, data);
-                encodeChecksums(out, checksums);
+                Values.writeChecksums(out, checksums);
             }
             case OrWrite(long chunk, int offset, Payload data, int[] checksums) -> {
                 out.writeByte(10).writeLong(chunk).writeInt(offset);
                 Wire.writePayload(out, data);
-                encodeChecksums(out, checksums);
+                Values.writeChecksums(out, checksums);
             }
             case Trim(long chunk, int firstBlock, int blocks) ->
                     out.writeByte(3).writeLong(chunk).writeInt(firstBlock).writeInt(blocks);
@@ -141,7 +141,7 @@ public sealed interface Action {
                 CompareMark.encodeAnswered(out, answered);
                 Wire.writePayload(out, compared);
                 Wire.writePayload(out, data);
-                encodeChecksums(out, checksums);
+                Values.writeChecksums(out, checksums);
             }
             case Settle(long chunk, CompareMark mark) -> {
                 out.writeByte(6).writeLong(chunk);
@@ -185,7 +185,7 @@ public sealed interface Action {
                 var answered = CompareMark.decodeAnswered(in);
                 Payload compared = Wire.readPayload(in, Sizes.BLOCK_BYTES);
                 Payload data = Wire.readPayload(in, Sizes.BLOCK_BYTES);
-                int[] checksums = decodeChecksums(in);
+                int[] checksums = Values.readChecksums(in);
                 if (compared.length() != mark.length()
                         || data.length() != mark.length()
                         || checksums.length != 2) {
@@ -222,7 +222,7 @@ public sealed interface Action {
         int offset = Wire.readInt(in);
         Payload data = Wire.readPayload(in, Sizes.PAYLOAD_BYTES_MAX);
         checkExtent(chunk, offset, data.length(), Sizes.PAYLOAD_BYTES_MAX);
-        int[] checksums = decodeChecksums(in);
+        int[] checksums = Values.readChecksums(in);
         if (checksums.length != pieces(offset, data.length())) {
             throw new WireFormatException(
                     checksums.length + " checksums for " + data.length() + " bytes");
@@ -234,22 +234,6 @@ public sealed interface Action {
     static int pieces(long offset, int length) {
         int head = (int) (offset % Sizes.BLOCK_BYTES);
         return (head + length + Sizes.BLOCK_BYTES - 1) / Sizes.BLOCK_BYTES;
-    }
-
-    static void encodeChecksums(ByteBuf out, int[] checksums) {
-        out.writeInt(checksums.length);
-        for (int checksum : checksums) {
-            out.writeInt(checksum);
-        }
-    }
-
-    static int[] decodeChecksums(ByteBuf in) {
-        int count = Wire.readCount(in, Sizes.PAYLOAD_BYTES_MAX / Sizes.BLOCK_BYTES + 1, 4);
-        int[] checksums = new int[count];
-        for (int i = 0; i < count; i++) {
-            checksums[i] = in.readInt();
-        }
-        return checksums;
     }
 
     private static void checkExtent(long chunk, int offset, int length, int lengthMax) {

@@ -1,6 +1,5 @@
 package io.ashlar.volume.wire;
 
-import io.ashlar.common.data.WireFormatException;
 import io.ashlar.volume.IoError;
 
 /** The wire codes of {@link IoError}, which are independent of the enum's order. */
@@ -28,14 +27,5 @@ final class ErrorCodes {
             case COPY_POINT_EXPIRED -> 19;
             case NOT_RESERVED -> 20;
         };
-    }
-
-    static IoError error(int code) {
-        for (IoError error : IoError.values()) {
-            if (of(error) == code) {
-                return error;
-            }
-        }
-        throw new WireFormatException("error code " + code);
     }
 }

@@ -67,7 +67,7 @@ public record HandOver(
         out.writeInt(hosts.size());
         for (HostMarks host : hosts) {
             Wire.writeString(out, host.host);
-            VolumeMessages.writeProcess(out, host.ingress);
+            Values.writeProcess(out, host.ingress);
             out.writeLong(host.newest).writeLong(host.newestOfOthers);
         }
     }
@@ -86,7 +86,7 @@ public record HandOver(
             hosts.add(
                     new HostMarks(
                             Wire.readString(in, ToOwner.HOST_BYTES_MAX),
-                            VolumeMessages.readProcess(in),
+                            Values.readProcess(in),
                             Wire.readLong(in),
                             Wire.readLong(in)));
         }

@@ -1,9 +1,7 @@
 package io.ashlar.volume.wire;
 
-import io.ashlar.common.data.Wire;
-import io.ashlar.common.data.WireFormatException;
+import io.ashlar.codegen.Encoded;
 import io.ashlar.replication.PeerMessage;
-import io.netty.buffer.ByteBuf;
 
 /**
  * One owner's demand on a pool's QoS limits. Broadcast with each ticket, so that the owners can
@@ -13,7 +11,9 @@ import io.netty.buffer.ByteBuf;
  * @param commands the demand on the IOPS limit
  * @param bytes the demand on the bandwidth limit
  */
-public record PoolDemand(int pool, Demand commands, Demand bytes) implements PeerMessage {
+@Encoded(Values.class)
+public record PoolDemand(int pool, Demand commands, Demand bytes)
+        implements PeerMessage, PoolDemandCodec {
     public static final int TYPE = 0x0501;
 
     /**
@@ -26,33 +26,5 @@ public record PoolDemand(int pool, Demand commands, Demand bytes) implements Pee
         public boolean isNone() {
             return perSecond == 0 && volumes == 0;
         }
-
-        private void encode(ByteBuf out) {
-            out.writeLong(perSecond).writeInt(volumes);
-        }
-
-        private static Demand decode(ByteBuf in) {
-            Demand demand = new Demand(Wire.readLong(in), Wire.readInt(in));
-            if (demand.perSecond < 0 || demand.volumes < 0) {
-                throw new WireFormatException("demand " + demand);
-            }
-            return demand;
-        }
-    }
-
-    @Override
-    public int type() {
-        return TYPE;
-    }
-
-    @Override
-    public void encode(ByteBuf out) {
-        out.writeByte(VolumeMessages.CURRENT).writeInt(pool);
-        commands.encode(out);
-        bytes.encode(out);
-    }
-
-    static PoolDemand decode(ByteBuf in) {
-        return new PoolDemand(Wire.readInt(in), Demand.decode(in), Demand.decode(in));
     }
 }

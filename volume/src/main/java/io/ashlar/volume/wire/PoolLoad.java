@@ -1,10 +1,7 @@
 package io.ashlar.volume.wire;
 
-import io.ashlar.common.FormatVersion;
-import io.ashlar.common.data.Wire;
-import io.ashlar.common.data.WireFormatException;
+import io.ashlar.codegen.Encoded;
 import io.ashlar.replication.PeerMessage;
-import io.netty.buffer.ByteBuf;
 
 /**
  * One owner's measurements of a pool with a latency target since its last report. Broadcast with
@@ -17,6 +14,7 @@ import io.netty.buffer.ByteBuf;
  * @param deepest the highest mean queue depth per weight
  * @param window the queue depth per weight that it allows
  */
+@Encoded(value = Values.class, since = PoolLoad.FORMAT)
 public record PoolLoad(
         int pool,
         int active,
@@ -25,9 +23,9 @@ public record PoolLoad(
         Latencies unthrottled,
         double deepest,
         double window)
-        implements PeerMessage {
+        implements PeerMessage, PoolLoadCodec {
     public static final int TYPE = 0x0502;
-    private static final int FORMAT = 3;
+    static final int FORMAT = 3;
 
     /** The sum of some volumes' mean latencies. */
     public record Latencies(int volumes, long nanos) {
@@ -35,14 +33,6 @@ public record PoolLoad(
 
         public Latencies plus(Latencies other) {
             return new Latencies(volumes + other.volumes, nanos + other.nanos);
-        }
-
-        private void encode(ByteBuf out) {
-            out.writeInt(volumes).writeLong(nanos);
-        }
-
-        private static Latencies decode(ByteBuf in) {
-            return new Latencies(Wire.readInt(in), Wire.readLong(in));
         }
     }
 
@@ -60,42 +50,5 @@ public record PoolLoad(
 
     public PoolLoad withWindow(double newWindow) {
         return new PoolLoad(pool, active, depth, all, unthrottled, deepest, newWindow);
-    }
-
-    @Override
-    public int type() {
-        return TYPE;
-    }
-
-    @Override
-    public int wireVersion() {
-        return FormatVersion.numbered(FORMAT).wire();
-    }
-
-    @Override
-    public void encode(ByteBuf out) {
-        out.writeByte(VolumeMessages.CURRENT).writeInt(pool).writeInt(active).writeDouble(depth);
-        all.encode(out);
-        unthrottled.encode(out);
-        out.writeDouble(deepest).writeDouble(window);
-    }
-
-    static PoolLoad decode(ByteBuf in) {
-        return new PoolLoad(
-                Wire.readInt(in),
-                Wire.readInt(in),
-                readDepth(in),
-                Latencies.decode(in),
-                Latencies.decode(in),
-                readDepth(in),
-                readDepth(in));
-    }
-
-    private static double readDepth(ByteBuf in) {
-        double depth = Double.longBitsToDouble(Wire.readLong(in));
-        if (!Double.isFinite(depth) || depth < 0) {
-            throw new WireFormatException("queue depth " + depth);
-        }
-        return depth;
     }
 }

@@ -1,7 +1,6 @@
 package io.ashlar.volume.wire;
 
 import io.ashlar.common.ProcessId;
-import io.netty.buffer.ByteBuf;
 
 /**
  * An upper bound on a command's age, in the ticks of one owner process. It is never refreshed: a
@@ -23,18 +22,5 @@ public record Stamp(ProcessId issuer, long tick, long provenTick, boolean answer
      */
     public long orderTick() {
         return answersPings ? tick : Math.min(tick, provenTick);
-    }
-
-    void encode(ByteBuf out) {
-        VolumeMessages.writeProcess(out, issuer);
-        out.writeLong(tick).writeLong(provenTick).writeBoolean(answersPings);
-    }
-
-    static Stamp decode(ByteBuf in) {
-        return new Stamp(
-                VolumeMessages.readProcess(in),
-                io.ashlar.common.data.Wire.readLong(in),
-                io.ashlar.common.data.Wire.readLong(in),
-                io.ashlar.common.data.Wire.readBoolean(in));
     }
 }

@@ -1,14 +1,13 @@
 package io.ashlar.volume.wire;
 
+import io.ashlar.codegen.Encoded;
+import io.ashlar.codegen.Encoded.Max;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.data.Wire;
-import io.ashlar.common.data.WireFormatException;
 import io.ashlar.common.reservation.ReservationCodec;
 import io.ashlar.replication.Flow;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.volume.Reset;
-import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /** A message from an ingress to a volume's owner. */
@@ -34,60 +33,25 @@ public sealed interface ToOwner extends PeerMessage {
      * @param former its stamp for the previous owner, if that one handed the volume over
      * @param action the operation
      */
+    @Encoded(Values.class)
     record Part(
             long part,
             long association,
             long connection,
             long command,
-            String host,
-            String initiatorPort,
+            @Max(HOST_BYTES_MAX) String host,
+            @Max(ReservationCodec.PORT_BYTES_MAX) String initiatorPort,
             VolumeId volume,
             boolean isFirst,
             Stamp stamp,
             @Nullable Stamp former,
             Action action)
-            implements ToOwner {
+            implements ToOwner, PartCodec {
         public static final int TYPE = 0x0400;
 
         @Override
         public Flow flow() {
             return Flow.ofParts(volume);
-        }
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            out.writeByte(VolumeMessages.CURRENT);
-            out.writeLong(part).writeLong(association).writeLong(connection).writeLong(command);
-            Wire.writeString(out, host);
-            Wire.writeString(out, initiatorPort);
-            out.writeLong(volume.value()).writeBoolean(isFirst);
-            stamp.encode(out);
-            Stamp other = former;
-            out.writeBoolean(other != null);
-            if (other != null) {
-                other.encode(out);
-            }
-            action.encode(out);
-        }
-
-        static Part decode(ByteBuf in) {
-            return new Part(
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readString(in, HOST_BYTES_MAX),
-                    Wire.readString(in, ReservationCodec.PORT_BYTES_MAX),
-                    VolumeMessages.readVolume(in),
-                    Wire.readBoolean(in),
-                    Stamp.decode(in),
-                    Wire.readBoolean(in) ? Stamp.decode(in) : null,
-                    Action.decode(in));
         }
     }
 
@@ -112,7 +76,7 @@ public sealed interface ToOwner extends PeerMessage {
         /** All parts of an association, which stays open but loses its SPC-2 reservation. */
         NEXUS(9);
 
-        private final int code;
+        final int code;
 
         Scope(int code) {
             this.code = code;
@@ -148,15 +112,6 @@ public sealed interface ToOwner extends PeerMessage {
         public boolean isPromise() {
             return this == ABORT || this == NEXUS || isOfAll();
         }
-
-        static Scope of(int code) {
-            for (Scope scope : values()) {
-                if (scope.code == code) {
-                    return scope;
-                }
-            }
-            throw new WireFormatException("scope " + code);
-        }
     }
 
     /**
@@ -167,9 +122,15 @@ public sealed interface ToOwner extends PeerMessage {
      * @param subject a part id for SETTLE, a command id for ABORT, a connection id for CONNECTION,
      *     else 0
      */
+    @Encoded(Values.class)
     record Control(
-            long id, VolumeId volume, Scope scope, String host, long association, long subject)
-            implements ToOwner {
+            long id,
+            VolumeId volume,
+            Scope scope,
+            @Max(HOST_BYTES_MAX) String host,
+            long association,
+            long subject)
+            implements ToOwner, ControlCodec {
         public static final int TYPE = 0x0401;
 
         /**
@@ -188,29 +149,6 @@ public sealed interface ToOwner extends PeerMessage {
         public Control with(Scope other) {
             return new Control(id, volume, other, host, association, subject);
         }
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            out.writeByte(VolumeMessages.CURRENT);
-            out.writeLong(id).writeLong(volume.value()).writeByte(scope.code);
-            Wire.writeString(out, host);
-            out.writeLong(association).writeLong(subject);
-        }
-
-        static Control decode(ByteBuf in) {
-            return new Control(
-                    Wire.readLong(in),
-                    VolumeMessages.readVolume(in),
-                    Scope.of(Wire.readByte(in)),
-                    Wire.readString(in, HOST_BYTES_MAX),
-                    Wire.readLong(in),
-                    Wire.readLong(in));
-        }
     }
 
     /**
@@ -219,30 +157,15 @@ public sealed interface ToOwner extends PeerMessage {
      * @param ownerIncarnation the owner process that issued the tick
      * @param tick the newest tick that the ingress held when it sent the ping
      */
-    record Pong(VolumeId volume, String host, long connection, long ownerIncarnation, long tick)
-            implements ToOwner {
+    @Encoded(Values.class)
+    record Pong(
+            VolumeId volume,
+            @Max(HOST_BYTES_MAX) String host,
+            long connection,
+            long ownerIncarnation,
+            long tick)
+            implements ToOwner, PongCodec {
         public static final int TYPE = 0x0402;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            out.writeByte(VolumeMessages.CURRENT).writeLong(volume.value());
-            Wire.writeString(out, host);
-            out.writeLong(connection).writeLong(ownerIncarnation).writeLong(tick);
-        }
-
-        static Pong decode(ByteBuf in) {
-            return new Pong(
-                    VolumeMessages.readVolume(in),
-                    Wire.readString(in, HOST_BYTES_MAX),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in));
-        }
     }
 
     /**
@@ -250,24 +173,9 @@ public sealed interface ToOwner extends PeerMessage {
      *
      * @param id of this request; answered by {@link ToIngress.MoveAnswer}
      */
-    record Move(long id, VolumeId volume, NodeId target) implements ToOwner {
+    @Encoded(Values.class)
+    record Move(long id, VolumeId volume, NodeId target) implements ToOwner, MoveCodec {
         public static final int TYPE = 0x0403;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            out.writeByte(VolumeMessages.CURRENT).writeLong(id).writeLong(volume.value());
-            out.writeShort(target.value());
-        }
-
-        static Move decode(ByteBuf in) {
-            return new Move(
-                    Wire.readLong(in), VolumeMessages.readVolume(in), VolumeMessages.readNode(in));
-        }
     }
 
     /**
@@ -277,24 +185,9 @@ public sealed interface ToOwner extends PeerMessage {
      * @param id the request's id
      * @param isOver the change was abandoned or rejected, so the owner resumes; not answered
      */
-    record Barrier(long id, VolumeId volume, boolean isOver) implements ToOwner {
+    @Encoded(Values.class)
+    record Barrier(long id, VolumeId volume, boolean isOver) implements ToOwner, BarrierCodec {
         public static final int TYPE = 0x0404;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            out.writeByte(VolumeMessages.CURRENT).writeLong(id).writeLong(volume.value());
-            out.writeBoolean(isOver);
-        }
-
-        static Barrier decode(ByteBuf in) {
-            return new Barrier(
-                    Wire.readLong(in), VolumeMessages.readVolume(in), Wire.readBoolean(in));
-        }
     }
 
     /**
@@ -303,24 +196,10 @@ public sealed interface ToOwner extends PeerMessage {
      * @param accessEpoch from the {@link ToIngress.VolumeReset}
      * @param number from the same message
      */
-    record ResetConfirmed(VolumeId volume, long accessEpoch, long number) implements ToOwner {
+    @Encoded(Values.class)
+    record ResetConfirmed(VolumeId volume, long accessEpoch, long number)
+            implements ToOwner, ResetConfirmedCodec {
         public static final int TYPE = 0x0405;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            out.writeByte(VolumeMessages.CURRENT).writeLong(volume.value());
-            out.writeLong(accessEpoch).writeLong(number);
-        }
-
-        static ResetConfirmed decode(ByteBuf in) {
-            return new ResetConfirmed(
-                    VolumeMessages.readVolume(in), Wire.readLong(in), Wire.readLong(in));
-        }
     }
 
     /**
@@ -328,21 +207,8 @@ public sealed interface ToOwner extends PeerMessage {
      *
      * @param id the request's id; answered by {@link ToIngress.Counted}
      */
-    record Count(long id, VolumeId volume) implements ToOwner {
+    @Encoded(Values.class)
+    record Count(long id, VolumeId volume) implements ToOwner, CountCodec {
         public static final int TYPE = 0x0406;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            out.writeByte(VolumeMessages.CURRENT).writeLong(id).writeLong(volume.value());
-        }
-
-        static Count decode(ByteBuf in) {
-            return new Count(Wire.readLong(in), VolumeMessages.readVolume(in));
-        }
     }
 }

@@ -1,10 +1,8 @@
 package io.ashlar.volume.wire;
 
+import io.ashlar.codegen.Encoded;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.data.Wire;
-import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.PeerMessage;
-import io.netty.buffer.ByteBuf;
 
 /**
  * The messages between the old and new owner in a planned move. Each carries the old owner's id for
@@ -34,58 +32,23 @@ public sealed interface Transfer extends PeerMessage {
         /** Most host I/O arrives through the other node. */
         IMPLICIT(2);
 
-        private final int code;
+        final int code;
 
         Cause(int code) {
             this.code = code;
         }
-
-        static Cause of(int code) {
-            for (Cause cause : values()) {
-                if (cause.code == code) {
-                    return cause;
-                }
-            }
-            throw new WireFormatException("cause " + code);
-        }
     }
 
     /** Offers the volume to the receiver. Nothing has changed yet. */
-    record Offer(VolumeId volume, long accessEpoch, long move) implements Transfer {
+    @Encoded(Values.class)
+    record Offer(VolumeId volume, long accessEpoch, long move) implements Transfer, OfferCodec {
         public static final int TYPE = 0x0420;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            encodeHead(out, this);
-        }
-
-        static Offer decode(ByteBuf in) {
-            return new Offer(VolumeMessages.readVolume(in), Wire.readLong(in), Wire.readLong(in));
-        }
     }
 
     /** Accepts the offer. */
-    record Ready(VolumeId volume, long accessEpoch, long move) implements Transfer {
+    @Encoded(Values.class)
+    record Ready(VolumeId volume, long accessEpoch, long move) implements Transfer, ReadyCodec {
         public static final int TYPE = 0x0421;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            encodeHead(out, this);
-        }
-
-        static Ready decode(ByteBuf in) {
-            return new Ready(VolumeMessages.readVolume(in), Wire.readLong(in), Wire.readLong(in));
-        }
     }
 
     /**
@@ -96,6 +59,7 @@ public sealed interface Transfer extends PeerMessage {
      * @param drained the parts that were in flight then, and have now completed
      * @param held the parts that are queued now
      */
+    @Encoded(Values.class)
     record State(
             VolumeId volume,
             long accessEpoch,
@@ -106,59 +70,15 @@ public sealed interface Transfer extends PeerMessage {
             int drained,
             int held,
             HandOver handOver)
-            implements Transfer {
+            implements Transfer, StateCodec {
         public static final int TYPE = 0x0422;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            encodeHead(out, this);
-            out.writeByte(cause.code).writeLong(requestedNanos).writeLong(heldNanos);
-            out.writeInt(drained).writeInt(held);
-            handOver.encode(out);
-        }
-
-        static State decode(ByteBuf in) {
-            return new State(
-                    VolumeMessages.readVolume(in),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Cause.of(Wire.readByte(in)),
-                    Wire.readLong(in),
-                    Wire.readLong(in),
-                    Wire.readInt(in),
-                    Wire.readInt(in),
-                    HandOver.decode(in));
-        }
     }
 
     /**
      * Confirms that the sender keeps the {@link State} until it or another node owns the volume.
      */
-    record Taken(VolumeId volume, long accessEpoch, long move) implements Transfer {
+    @Encoded(Values.class)
+    record Taken(VolumeId volume, long accessEpoch, long move) implements Transfer, TakenCodec {
         public static final int TYPE = 0x0423;
-
-        @Override
-        public int type() {
-            return TYPE;
-        }
-
-        @Override
-        public void encode(ByteBuf out) {
-            encodeHead(out, this);
-        }
-
-        static Taken decode(ByteBuf in) {
-            return new Taken(VolumeMessages.readVolume(in), Wire.readLong(in), Wire.readLong(in));
-        }
-    }
-
-    private static void encodeHead(ByteBuf out, Transfer message) {
-        out.writeByte(VolumeMessages.CURRENT).writeLong(message.volume().value());
-        out.writeLong(message.accessEpoch()).writeLong(message.move());
     }
 }

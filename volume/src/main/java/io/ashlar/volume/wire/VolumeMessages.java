@@ -1,8 +1,5 @@
 package io.ashlar.volume.wire;
 
-import io.ashlar.common.NodeId;
-import io.ashlar.common.ProcessId;
-import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Wire;
 import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.PeerMessage;
@@ -41,32 +38,32 @@ public final class VolumeMessages {
         }
         PeerMessage message =
                 switch (type) {
-                    case ToOwner.Part.TYPE -> ToOwner.Part.decode(body);
-                    case ToOwner.Control.TYPE -> ToOwner.Control.decode(body);
-                    case ToOwner.Pong.TYPE -> ToOwner.Pong.decode(body);
-                    case ToOwner.Move.TYPE -> ToOwner.Move.decode(body);
-                    case ToOwner.Barrier.TYPE -> ToOwner.Barrier.decode(body);
-                    case ToOwner.ResetConfirmed.TYPE -> ToOwner.ResetConfirmed.decode(body);
-                    case ToOwner.Count.TYPE -> ToOwner.Count.decode(body);
-                    case ToIngress.PartDone.TYPE -> ToIngress.PartDone.decode(body);
-                    case ToIngress.PartFailed.TYPE -> ToIngress.PartFailed.decode(body);
-                    case ToIngress.PartRefused.TYPE -> ToIngress.PartRefused.decode(body);
-                    case ToIngress.ControlDone.TYPE -> ToIngress.ControlDone.decode(body);
-                    case ToIngress.Ping.TYPE -> ToIngress.Ping.decode(body);
-                    case ToIngress.Serving.TYPE -> ToIngress.Serving.decode(body);
-                    case ToIngress.VolumeReset.TYPE -> ToIngress.VolumeReset.decode(body);
+                    case ToOwner.Part.TYPE -> PartCodec.decode(body);
+                    case ToOwner.Control.TYPE -> ControlCodec.decode(body);
+                    case ToOwner.Pong.TYPE -> PongCodec.decode(body);
+                    case ToOwner.Move.TYPE -> MoveCodec.decode(body);
+                    case ToOwner.Barrier.TYPE -> BarrierCodec.decode(body);
+                    case ToOwner.ResetConfirmed.TYPE -> ResetConfirmedCodec.decode(body);
+                    case ToOwner.Count.TYPE -> CountCodec.decode(body);
+                    case ToIngress.PartDone.TYPE -> PartDoneCodec.decode(body);
+                    case ToIngress.PartFailed.TYPE -> PartFailedCodec.decode(body);
+                    case ToIngress.PartRefused.TYPE -> PartRefusedCodec.decode(body);
+                    case ToIngress.ControlDone.TYPE -> ControlDoneCodec.decode(body);
+                    case ToIngress.Ping.TYPE -> PingCodec.decode(body);
+                    case ToIngress.Serving.TYPE -> ServingCodec.decode(body);
+                    case ToIngress.VolumeReset.TYPE -> VolumeResetCodec.decode(body);
                     case ToIngress.RepliesLost.TYPE -> new ToIngress.RepliesLost();
-                    case ToIngress.PartMoved.TYPE -> ToIngress.PartMoved.decode(body);
-                    case ToIngress.MoveAnswer.TYPE -> ToIngress.MoveAnswer.decode(body);
-                    case ToIngress.BarrierAnswer.TYPE -> ToIngress.BarrierAnswer.decode(body);
-                    case ToIngress.Counted.TYPE -> ToIngress.Counted.decode(body);
-                    case Transfer.Offer.TYPE -> Transfer.Offer.decode(body);
-                    case Transfer.Ready.TYPE -> Transfer.Ready.decode(body);
-                    case Transfer.State.TYPE -> Transfer.State.decode(body);
-                    case Transfer.Taken.TYPE -> Transfer.Taken.decode(body);
-                    case Ticket.TYPE -> Ticket.decode(body);
-                    case PoolLoad.TYPE -> PoolLoad.decode(body);
-                    case PoolDemand.TYPE -> PoolDemand.decode(body);
+                    case ToIngress.PartMoved.TYPE -> PartMovedCodec.decode(body);
+                    case ToIngress.MoveAnswer.TYPE -> MoveAnswerCodec.decode(body);
+                    case ToIngress.BarrierAnswer.TYPE -> BarrierAnswerCodec.decode(body);
+                    case ToIngress.Counted.TYPE -> CountedCodec.decode(body);
+                    case Transfer.Offer.TYPE -> OfferCodec.decode(body);
+                    case Transfer.Ready.TYPE -> ReadyCodec.decode(body);
+                    case Transfer.State.TYPE -> StateCodec.decode(body);
+                    case Transfer.Taken.TYPE -> TakenCodec.decode(body);
+                    case Ticket.TYPE -> TicketCodec.decode(body);
+                    case PoolLoad.TYPE -> PoolLoadCodec.decode(body);
+                    case PoolDemand.TYPE -> PoolDemandCodec.decode(body);
                     default ->
                             throw new WireFormatException(
                                     String.format(
@@ -83,29 +80,5 @@ public final class VolumeMessages {
                             body.readableBytes()));
         }
         return message;
-    }
-
-    static VolumeId readVolume(ByteBuf in) {
-        long value = Wire.readLong(in);
-        if (value <= 0) {
-            throw new WireFormatException("volume id " + value);
-        }
-        return new VolumeId(value);
-    }
-
-    static NodeId readNode(ByteBuf in) {
-        int node = Wire.readShort(in);
-        if (node == 0) {
-            throw new WireFormatException("node 0");
-        }
-        return new NodeId(node);
-    }
-
-    static void writeProcess(ByteBuf out, ProcessId process) {
-        out.writeShort(process.node().value()).writeLong(process.incarnation());
-    }
-
-    static ProcessId readProcess(ByteBuf in) {
-        return new ProcessId(readNode(in), Wire.readLong(in));
     }
 }
