@@ -172,6 +172,21 @@ class ModuleBoundariesTest {
                 .allowEmptyShould(true);
     }
 
+    /** Protects frozen formats: only the classes that enclose them know them. */
+    @Test
+    void nothingNewUsesALegacyPackage() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.ashlar..legacy")
+                .and()
+                .haveNameNotMatching(
+                        ".*\\.(CommandFormat|SnapshotCodec|StateExportCodec|IdentityCodec|ProtoFields|RocksDevice|DeviceFormat)")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.ashlar..legacy")
+                .check(ours);
+    }
+
     /** Protects the sans-IO cores: channels live in transports. */
     @Test
     void channelsLiveInTransportPackages() {

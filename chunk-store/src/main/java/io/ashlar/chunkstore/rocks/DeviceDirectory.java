@@ -104,7 +104,7 @@ public final class DeviceDirectory {
         try (DiskFile file = DiskFile.create(config.directory().resolve(BLOCKS))) {
             PayloadStore.create(
                     file,
-                    WalCheck.tag(device),
+                    DeviceIdentity.tag(device),
                     (int) (config.journalBytes() / PayloadStore.BLOCK_BYTES));
         }
         Directories.fsync(config.directory());

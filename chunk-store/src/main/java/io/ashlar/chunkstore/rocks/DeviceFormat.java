@@ -5,9 +5,14 @@ import io.ashlar.chunkstore.NoSpace;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.chunkstore.rocks.io.WriteThread;
+import io.ashlar.chunkstore.rocks.legacy.WalCheck;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.function.Supplier;
+import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +43,26 @@ final class DeviceFormat implements WriteThread.Format {
         this.active = active;
         this.payloads = payloads;
         this.nextAttemptNanos = config.clock().nanos();
+    }
+
+    /**
+     * Adds the payload file to a closed device that has its payloads in RocksDB. They stay there
+     * until they are overwritten or migrated. The identity's version is raised last, so an
+     * interrupted upgrade restarts without loss.
+     */
+    static DeviceIdentity addBlocksFile(DeviceConfig config, DeviceIdentity identity)
+            throws RocksDBException, IOException {
+        Path directory = config.directory();
+        DeviceId device = identity.device();
+        WalCheck.replay(
+                config, directory.resolve(DeviceDirectory.DATABASE), DeviceIdentity.tag(device));
+        // An interrupted attempt may have left it.
+        Files.deleteIfExists(directory.resolve(DeviceDirectory.BLOCKS));
+        DeviceDirectory.makeBlocks(config, device);
+        DeviceIdentity next = identity.withBlocksFile();
+        next.write(directory);
+        LOG.info("device {} in {} was upgraded to use a payload file", device, directory);
+        return next;
     }
 
     /** Called once, by the thread that has migrated the last block. */

@@ -196,4 +196,10 @@ public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int ver
         Files.move(part, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
         Directories.fsync(directory);
     }
+
+    /** Returns a device's tag, which is unique to it and unknown to hosts. */
+    static long tag(DeviceId device) {
+        UUID id = device.value();
+        return id.getMostSignificantBits() ^ id.getLeastSignificantBits();
+    }
 }

@@ -35,7 +35,7 @@ public final class IndexMove {
     private IndexMove(Path device, DeviceId id) {
         this.device = device;
         this.link = device.resolve(IndexLink.NAME);
-        this.tag = WalCheck.tag(id);
+        this.tag = DeviceIdentity.tag(id);
     }
 
     /** See {@link io.ashlar.chunkstore.service.RocksChunkDevice#placeIndex}. */

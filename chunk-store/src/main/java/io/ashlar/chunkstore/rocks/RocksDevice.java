@@ -49,6 +49,7 @@ import io.ashlar.chunkstore.rocks.io.ReadThreads;
 import io.ashlar.chunkstore.rocks.io.SyncThread;
 import io.ashlar.chunkstore.rocks.io.WriteAdmission;
 import io.ashlar.chunkstore.rocks.io.WriteThread;
+import io.ashlar.chunkstore.rocks.legacy.LayoutMigration;
 import io.ashlar.chunkstore.rocks.space.ReserveFile;
 import io.ashlar.chunkstore.rocks.space.SpaceGauge;
 import io.ashlar.chunkstore.rocks.space.SpaceKeeper;
@@ -165,35 +166,11 @@ public final class RocksDevice implements ChunkDevice {
                         store.db(), store.logFamily(), store.stateFamily(), store.readOptions());
         this.logs = new JournaledLogs(store, records);
 
-        this.payloads =
-                PayloadStore.open(
-                        files.whole(),
-                        files.pages(),
-                        readMarkerPage(directory),
-                        WalCheck.tag(id),
-                        gauge,
-                        batch -> {
-                            try {
-                                store.apply(batch);
-                                logs.apply(batch);
-                            } catch (RocksDBException e) {
-                                throw new IOException(e);
-                            }
-                        });
+        this.payloads = openPayloads(files);
         RocksDB db = store.db();
         ColumnFamilyHandle places = store.placesFamily();
         ReadOptions readOptions = store.readOptions();
-        Optional<byte[]> known = payloads.note();
-        if (known.isPresent()) {
-            sizes.restore(known.get(), store);
-        } else {
-            sizes.supersede(store);
-            markTaken(db, places, readOptions);
-        }
-        payloads.onMarked(sizes.encode());
-        gauge.refresh(); // the free payload pages are known only now
-        reserve.refill(gauge);
-        gauge.refresh();
+        restoreSpace(reserve);
         PackedBlocks packed =
                 new PackedBlocks(
                         db, store.dataFamily(), readOptions, identity.mayHaveFormerBlocks());
@@ -218,17 +195,7 @@ public final class RocksDevice implements ChunkDevice {
         this.prefetch = new IndexPrefetch(index, queue);
         this.backlog = new IndexBacklog("index-" + directory.getFileName(), store, index, failure);
         LayerBitmaps layerBitmaps = new LayerBitmaps(db, store.stateFamily(), readOptions, backlog);
-        this.chunks =
-                new ChunkReader(
-                        db,
-                        places,
-                        readOptions,
-                        payloads,
-                        index,
-                        packed,
-                        gate,
-                        new Defragmenter(queue, gauge, config.clock()),
-                        failure);
+        this.chunks = chunkReader(config, index, packed, gate);
         this.layerReader = new LayerReader(chunks, layerBitmaps, gate, failure);
         this.readThreads = new ReadThreads(config, file, isReadsFirst, queue, chunks, failure);
         this.dropped = new DroppedGroups(db, places, readOptions, payloads, sizes);
@@ -244,28 +211,94 @@ public final class RocksDevice implements ChunkDevice {
                         () -> submit(PendingWrite.NOTHING),
                         failure);
         this.reclaimer = new SpaceReclaimer(config, store, gauge, gate, failure);
-        this.checkpoints =
-                new Checkpoints(
-                        "flush-" + directory.getFileName(),
-                        store,
-                        backlog,
-                        stamp,
-                        payloads,
-                        dropped,
-                        sizes,
-                        logs,
-                        config.memtableBytes(),
-                        failure);
+        this.checkpoints = checkpoints(config, stamp);
         this.syncThread =
                 new SyncThread(
                         "sync-" + directory.getFileName(),
                         payloads,
                         queue.writeProgress(),
                         failure);
-        ChunkWriter chunkWriter = new ChunkWriter(payloads, index, packed, sizes, places);
-        WriteAdmission admission =
-                new WriteAdmission(payloads, gauge, checkpoints, compressedPools, withGap);
         DeviceFormat format = new DeviceFormat(config, identity, active, payloads);
+        var admission = new WriteAdmission(payloads, gauge, checkpoints, compressedPools, withGap);
+        this.writeThread =
+                startWriter(index, packed, gate, layerBitmaps, format, admission, isReadsFirst);
+        this.former = identity.mayHaveFormerBlocks() ? migration(config, packed, format) : null;
+    }
+
+    /** Replays the journal into the index and the logs. */
+    private PayloadStore openPayloads(DeviceFiles files) throws IOException {
+        return PayloadStore.open(
+                files.whole(),
+                files.pages(),
+                readMarkerPage(directory),
+                DeviceIdentity.tag(id),
+                gauge,
+                batch -> {
+                    try {
+                        store.apply(batch);
+                        logs.apply(batch);
+                    } catch (RocksDBException e) {
+                        throw new IOException(e);
+                    }
+                });
+    }
+
+    /**
+     * Finds the pages in use and the sizes of the pools, from a clean shutdown or from the index.
+     */
+    private void restoreSpace(ReserveFile reserve) throws RocksDBException, IOException {
+        Optional<byte[]> known = payloads.note();
+        if (known.isPresent()) {
+            sizes.restore(known.get(), store);
+        } else {
+            sizes.supersede(store);
+            markTaken();
+        }
+        payloads.onMarked(sizes.encode());
+        gauge.refresh(); // the free payload pages are known only now
+        reserve.refill(gauge);
+        gauge.refresh();
+    }
+
+    private ChunkReader chunkReader(
+            DeviceConfig config, BlockIndex index, PackedBlocks packed, IndexGate gate) {
+        return new ChunkReader(
+                store.db(),
+                store.placesFamily(),
+                store.readOptions(),
+                payloads,
+                index,
+                packed,
+                gate,
+                new Defragmenter(queue, gauge, config.clock()),
+                failure);
+    }
+
+    private Checkpoints checkpoints(DeviceConfig config, FlushStamp stamp) {
+        return new Checkpoints(
+                "flush-" + directory.getFileName(),
+                store,
+                backlog,
+                stamp,
+                payloads,
+                dropped,
+                sizes,
+                logs,
+                config.memtableBytes(),
+                failure);
+    }
+
+    private Thread startWriter(
+            BlockIndex index,
+            PackedBlocks packed,
+            IndexGate gate,
+            LayerBitmaps layerBitmaps,
+            DeviceFormat format,
+            WriteAdmission admission,
+            boolean isReadsFirst) {
+        ChunkWriter chunkWriter =
+                new ChunkWriter(payloads, index, packed, sizes, store.placesFamily());
+
         WriteThread writer =
                 new WriteThread(
                         queue,
@@ -276,21 +309,21 @@ public final class RocksDevice implements ChunkDevice {
                         new WriteThread.Space(admission, gauge, reclaimer, dropped),
                         failure,
                         !isReadsFirst);
-        this.writeThread =
-                Thread.ofPlatform().name("write-" + directory.getFileName()).start(writer);
-        this.former =
-                identity.mayHaveFormerBlocks()
-                        ? new LayoutMigration(
-                                "move-" + directory.getFileName(),
-                                store,
-                                packed,
-                                gauge,
-                                reclaimer,
-                                queue,
-                                config.clock(),
-                                failure,
-                                format::onMigrated)
-                        : null;
+        return Thread.ofPlatform().name("write-" + directory.getFileName()).start(writer);
+    }
+
+    private LayoutMigration migration(
+            DeviceConfig config, PackedBlocks packed, DeviceFormat format) throws RocksDBException {
+        return new LayoutMigration(
+                "move-" + directory.getFileName(),
+                store,
+                packed,
+                gauge,
+                reclaimer,
+                queue,
+                config.clock(),
+                failure,
+                format::onMigrated);
     }
 
     private static byte[] readMarkerPage(Path directory) throws IOException {
@@ -339,9 +372,9 @@ public final class RocksDevice implements ChunkDevice {
     }
 
     /** Scans the whole index to mark the pages in use. */
-    private void markTaken(RocksDB db, ColumnFamilyHandle places, ReadOptions options)
-            throws RocksDBException, IOException {
-        try (RocksIterator units = db.newIterator(places, options)) {
+    private void markTaken() throws RocksDBException, IOException {
+        try (RocksIterator units =
+                store.db().newIterator(store.placesFamily(), store.readOptions())) {
             for (units.seekToFirst(); units.isValid(); units.next()) {
                 byte[] key = units.key();
                 Unit unit = BlockIndex.unit(key, units.value());
@@ -365,7 +398,7 @@ public final class RocksDevice implements ChunkDevice {
         DeviceIdentity identity = DeviceDirectory.check(config);
         try {
             if (!identity.hasBlocksFile()) {
-                identity = Upgrade.run(config, identity);
+                identity = DeviceFormat.addBlocksFile(config, identity);
             }
             return openUsingReserve(config, compressedPools, active, identity);
         } catch (RocksDBException e) {
@@ -446,7 +479,7 @@ public final class RocksDevice implements ChunkDevice {
                 new RocksStore(
                         config, DeviceDirectory.database(directory), false, Optional.empty());
         try {
-            DeviceFiles files = DeviceFiles.open(directory, WalCheck.tag(identity.device()));
+            DeviceFiles files = DeviceFiles.open(directory, DeviceIdentity.tag(identity.device()));
             try {
                 return new RocksDevice(
                         config, compressedPools, active, identity, reserve, store, files);

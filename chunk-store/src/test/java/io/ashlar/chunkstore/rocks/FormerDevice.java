@@ -13,6 +13,8 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.data.Crc32c;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +92,7 @@ public final class FormerDevice implements AutoCloseable {
 
     private void write(StoreOp op, boolean isForced) throws RocksDBException {
         Batch batch = new Batch();
-        byte[] mark = WalCheck.mark(WalCheck.tag(id), cachedFrom);
+        byte[] mark = mark(DeviceIdentity.tag(id), cachedFrom);
         batch.logData(mark.length).put(mark);
         if (cachedFrom == ALL_FORCED && !isForced) {
             cachedFrom = db.getLatestSequenceNumber() + 1;
@@ -127,5 +129,19 @@ public final class FormerDevice implements AutoCloseable {
         families.forEach(ColumnFamilyHandle::close);
         db.close();
         readOptions.close();
+    }
+
+    /**
+     * Encodes the note at the start of each record.
+     *
+     * @param cachedFrom the first earlier sequence number that was not fsynced, or -1
+     */
+    private static byte[] mark(long tag, long cachedFrom) {
+        return ByteBuffer.allocate(20)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putInt(0x41534844)
+                .putLong(tag)
+                .putLong(cachedFrom)
+                .array();
     }
 }

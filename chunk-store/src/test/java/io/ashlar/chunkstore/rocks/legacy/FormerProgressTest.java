@@ -1,4 +1,4 @@
-package io.ashlar.chunkstore.rocks;
+package io.ashlar.chunkstore.rocks.legacy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,7 +1,8 @@
-package io.ashlar.chunkstore.rocks;
+package io.ashlar.chunkstore.rocks.legacy;
 
+import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.rocks.db.RocksStore;
 import io.ashlar.chunkstore.rocks.io.PendingWrite;
-import io.ashlar.common.DeviceId;
 import io.ashlar.common.data.Crc32c;
 import io.ashlar.common.data.WireFormatException;
 import java.io.IOException;
@@ -13,9 +14,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
-import java.util.UUID;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.WALRecoveryMode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * a record from host data that happens to be a log. Older logs have a note only after unsynced
  * records, and without a tag.
  */
-final class WalCheck {
+public final class WalCheck {
     private static final Logger LOG = LoggerFactory.getLogger(WalCheck.class);
 
     /** Numbers have six or more digits, so names do not sort numerically. */
@@ -114,12 +116,23 @@ final class WalCheck {
     }
 
     /**
+     * Checks and replays the logs of a database, and flushes it so that they are no longer used.
+     */
+    public static void replay(DeviceConfig config, Path database, long tag)
+            throws RocksDBException, IOException {
+        try (RocksStore store =
+                new RocksStore(config, database, false, Optional.of(recoveryMode(database, tag)))) {
+            store.flush();
+        }
+    }
+
+    /**
      * Chooses the recovery mode for the logs in a database directory.
      *
      * @param tag the device's tag
      * @throws WireFormatException if a log is corrupt in a way that a crash cannot cause
      */
-    static WALRecoveryMode recoveryMode(Path directory, long tag) throws IOException {
+    private static WALRecoveryMode recoveryMode(Path directory, long tag) throws IOException {
         List<Path> files;
         try (Stream<Path> paths = Files.list(directory)) {
             files =
@@ -164,26 +177,6 @@ final class WalCheck {
             LOG.warn("{} follows a gap left by a power loss; deleting it", file);
             Files.delete(file);
         }
-    }
-
-    /** Returns a device's tag, which is unique to it and unknown to hosts. */
-    static long tag(DeviceId device) {
-        UUID id = device.value();
-        return id.getMostSignificantBits() ^ id.getLeastSignificantBits();
-    }
-
-    /**
-     * Encodes the note at the start of each record.
-     *
-     * @param cachedFrom the first earlier sequence number that was not fsynced, or -1
-     */
-    static byte[] mark(long tag, long cachedFrom) {
-        return ByteBuffer.allocate(NOTE_BYTES)
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .putInt(NOTE_MAGIC)
-                .putLong(tag)
-                .putLong(cachedFrom)
-                .array();
     }
 
     private static boolean isNoted(ByteBuffer head, int magic, int bytes) {

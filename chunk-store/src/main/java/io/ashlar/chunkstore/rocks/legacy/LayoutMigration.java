@@ -1,4 +1,4 @@
-package io.ashlar.chunkstore.rocks;
+package io.ashlar.chunkstore.rocks.legacy;
 
 import io.ashlar.chunkstore.NoSpace;
 import io.ashlar.chunkstore.QueueActivity;
@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * <p>Compressed blocks stay in RocksDB, but are added to the index. On completion the device's
  * version is raised, and unindexed blocks are no longer looked for.
  */
-final class LayoutMigration {
+public final class LayoutMigration {
     private static final Logger LOG = LoggerFactory.getLogger(LayoutMigration.class);
 
     /** The size of a piece: 256 KiB, which takes the write thread about a millisecond. */
@@ -119,7 +119,7 @@ final class LayoutMigration {
         }
     }
 
-    interface End {
+    public interface End {
         /** Durably records that the migration is complete. */
         void run() throws IOException;
     }
@@ -138,7 +138,7 @@ final class LayoutMigration {
     private volatile @Nullable Progress progress;
     private final Thread thread;
 
-    LayoutMigration(
+    public LayoutMigration(
             String name,
             RocksStore store,
             PackedBlocks packed,
@@ -177,7 +177,7 @@ final class LayoutMigration {
     }
 
     /** Estimates the remaining bytes. Thread-safe. */
-    long bytesLeft() {
+    public long bytesLeft() {
         Progress now = progress;
         return now == null ? 0 : now.bytesLeft();
     }
@@ -309,7 +309,7 @@ final class LayoutMigration {
     }
 
     /** Must be called before the write thread stops. */
-    void close() {
+    public void close() {
         lock.lock();
         try {
             isClosed = true;
