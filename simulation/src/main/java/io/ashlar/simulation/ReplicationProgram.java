@@ -180,81 +180,88 @@ public final class ReplicationProgram implements NodeProgram {
                         process.shard("liveness"),
                         process.shard("loader"),
                         fatal);
-        return new Running() {
-            @Override
-            public void begin() {
-                if (warmsUp.test(process.id())) {
-                    node.joinDelay().begin();
-                }
-                node.start();
-                if (measuresLatency) {
-                    node.latencies().start(Map::of); // bandwidth is not simulated
-                }
-                if (healing != null) {
-                    Shard shard = process.shard("control");
-                    new ControlLoop(
-                                    process.id().node(),
-                                    process.clock(),
-                                    () -> process.clock().nanos() / SimWorld.MILLI,
-                                    shard,
-                                    metadata,
-                                    node::isReachable,
-                                    node::links,
-                                    ControlLoop.byForce(metadata, shard),
-                                    loopTick,
-                                    healing)
-                            .start();
-                }
-            }
+        return new RunningGroups(node, metadata, () -> begin(process, metadata, node));
+    }
 
-            @Override
-            public BlockGroups groups() {
-                return node;
-            }
+    private void begin(SimProcess process, SimMetadata metadata, ReplicationNode node) {
+        if (warmsUp.test(process.id())) {
+            node.joinDelay().begin();
+        }
+        node.start();
+        if (measuresLatency) {
+            node.latencies().start(Map::of); // bandwidth is not simulated
+        }
+        if (healing != null) {
+            Shard shard = process.shard("control");
+            new ControlLoop(
+                            process.id().node(),
+                            process.clock(),
+                            () -> process.clock().nanos() / SimWorld.MILLI,
+                            shard,
+                            metadata,
+                            node::isReachable,
+                            node::links,
+                            ControlLoop.byForce(metadata, shard),
+                            loopTick,
+                            healing)
+                    .start();
+        }
+    }
 
-            @Override
-            public Optional<ReplicationCounters> counters() {
-                return Optional.of(node.counters());
-            }
+    private record RunningGroups(ReplicationNode node, SimMetadata metadata, Runnable onBegin)
+            implements Running {
+        @Override
+        public void begin() {
+            onBegin.run();
+        }
 
-            @Override
-            public boolean holdsFullLease(PgId pg) {
-                return node.group(pg).map(PlacementGroup::servesReads).orElse(false);
-            }
+        @Override
+        public BlockGroups groups() {
+            return node;
+        }
 
-            @Override
-            public Optional<DeviceId> readsNear(PgId pg) {
-                return node.group(pg).filter(PlacementGroup::servesLocalReads).isPresent()
-                        ? node.deviceOf(pg).map(ChunkDevice::id)
-                        : Optional.empty();
-            }
+        @Override
+        public Optional<ReplicationCounters> counters() {
+            return Optional.of(node.counters());
+        }
 
-            @Override
-            public boolean isDeaf() {
-                return node.isIsolated();
-            }
+        @Override
+        public boolean holdsFullLease(PgId pg) {
+            return node.group(pg).map(PlacementGroup::servesReads).orElse(false);
+        }
 
-            @Override
-            public Links links() {
-                return node.links();
-            }
+        @Override
+        public Optional<DeviceId> readsNear(PgId pg) {
+            return node.group(pg).filter(PlacementGroup::servesLocalReads).isPresent()
+                    ? node.deviceOf(pg).map(ChunkDevice::id)
+                    : Optional.empty();
+        }
 
-            @Override
-            public boolean isTeaching() {
-                return metadata.state().placementGroups().keySet().stream()
-                        .flatMap(pg -> node.group(pg).stream())
-                        .anyMatch(group -> group.status().learners() > 0);
-            }
+        @Override
+        public boolean isDeaf() {
+            return node.isIsolated();
+        }
 
-            @Override
-            public Optional<List<ScrubStatus>> scrubs() {
-                return Optional.of(node.scrubs());
-            }
+        @Override
+        public Links links() {
+            return node.links();
+        }
 
-            @Override
-            public String describe() {
-                return node.groups().toString();
-            }
-        };
+        @Override
+        public boolean isTeaching() {
+            return metadata.state().placementGroups().keySet().stream()
+                    .flatMap(pg -> node.group(pg).stream())
+                    .anyMatch(group -> group.status().learners() > 0);
+        }
+
+        @Override
+        public Optional<List<ScrubStatus>> scrubs() {
+            return Optional.of(node.scrubs());
+        }
+
+        @Override
+        public String describe() {
+            return node.groups().toString();
+        }
     }
 }

@@ -151,6 +151,10 @@ public final class SimulatedCluster
         if (options.cluster().hasWitness()) {
             new LeaderTransfers(this).tick();
         }
+        startLoad();
+    }
+
+    private void startLoad() {
         SimNode.Life first = nodes.firstEntry().getValue().life();
         if (first != null && first.program().volumes().isPresent()) {
             for (int i = 0; i < options.load().hosts(); i++) {

@@ -104,93 +104,100 @@ public final class VolumeProgram implements NodeProgram {
                         byte[]::new, // no host here has a secret
                         () -> 0, // no simulated host queries the time
                         sessionRules);
-        return new Running() {
-            @Override
-            public void begin() {
-                groups.begin();
-                volumes.start();
-            }
+        return new RunningVolumes(process, groups, volumes, service, target);
+    }
 
-            @Override
-            public BlockGroups groups() {
-                return groups.groups();
-            }
+    private record RunningVolumes(
+            SimProcess process,
+            Running below,
+            VolumeNode node,
+            VolumeService service,
+            TargetContext target)
+            implements Running {
+        @Override
+        public void begin() {
+            below.begin();
+            node.start();
+        }
 
-            @Override
-            public Optional<VolumeService> volumes() {
-                return Optional.of(service);
-            }
+        @Override
+        public BlockGroups groups() {
+            return below.groups();
+        }
 
-            @Override
-            public Optional<TargetContext> iscsi() {
-                return Optional.of(target);
-            }
+        @Override
+        public Optional<VolumeService> volumes() {
+            return Optional.of(service);
+        }
 
-            @Override
-            public Optional<VolumeSnapshots> snapshots() {
-                return Optional.of(volumes.snapshots());
-            }
+        @Override
+        public Optional<TargetContext> iscsi() {
+            return Optional.of(target);
+        }
 
-            @Override
-            public Optional<HostFencing> fencing() {
-                return Optional.of(volumes.fencing());
-            }
+        @Override
+        public Optional<VolumeSnapshots> snapshots() {
+            return Optional.of(node.snapshots());
+        }
 
-            @Override
-            public Optional<VolumeMoves> moves() {
-                return Optional.of(volumes.moves());
-            }
+        @Override
+        public Optional<HostFencing> fencing() {
+            return Optional.of(node.fencing());
+        }
 
-            @Override
-            public void move(VolumeId volume, NodeId to) {
-                volumes.moves()
-                        .move(
-                                volume,
-                                to,
-                                process.shard("moves"),
-                                result ->
-                                        process.world().trace("%s to %s: %s", volume, to, result));
-            }
+        @Override
+        public Optional<VolumeMoves> moves() {
+            return Optional.of(node.moves());
+        }
 
-            @Override
-            public List<FenceCertificate> certificates(VolumeId volume) {
-                return volumes.moves().certificates(volume);
-            }
+        @Override
+        public void move(VolumeId volume, NodeId to) {
+            node.moves()
+                    .move(
+                            volume,
+                            to,
+                            process.shard("moves"),
+                            result -> process.world().trace("%s to %s: %s", volume, to, result));
+        }
 
-            @Override
-            public boolean holdsFullLease(PgId pg) {
-                return groups.holdsFullLease(pg);
-            }
+        @Override
+        public List<FenceCertificate> certificates(VolumeId volume) {
+            return node.moves().certificates(volume);
+        }
 
-            @Override
-            public Optional<DeviceId> readsNear(PgId pg) {
-                return groups.readsNear(pg);
-            }
+        @Override
+        public boolean holdsFullLease(PgId pg) {
+            return below.holdsFullLease(pg);
+        }
 
-            @Override
-            public boolean isDeaf() {
-                return groups.isDeaf();
-            }
+        @Override
+        public Optional<DeviceId> readsNear(PgId pg) {
+            return below.readsNear(pg);
+        }
 
-            @Override
-            public Links links() {
-                return groups.links();
-            }
+        @Override
+        public boolean isDeaf() {
+            return below.isDeaf();
+        }
 
-            @Override
-            public boolean isTeaching() {
-                return groups.isTeaching();
-            }
+        @Override
+        public Links links() {
+            return below.links();
+        }
 
-            @Override
-            public Optional<List<ScrubStatus>> scrubs() {
-                return groups.scrubs();
-            }
+        @Override
+        public boolean isTeaching() {
+            return below.isTeaching();
+        }
 
-            @Override
-            public String describe() {
-                return groups.describe();
-            }
-        };
+        @Override
+        public Optional<List<ScrubStatus>> scrubs() {
+            return below.scrubs();
+        }
+
+        @Override
+        public String describe() {
+            return below.describe();
+        }
     }
 }

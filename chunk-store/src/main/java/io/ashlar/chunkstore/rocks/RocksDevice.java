@@ -312,8 +312,8 @@ public final class RocksDevice implements ChunkDevice {
         return Thread.ofPlatform().name("write-" + directory.getFileName()).start(writer);
     }
 
-    private LayoutMigration migration(
-            DeviceConfig config, PackedBlocks packed, DeviceFormat format) throws RocksDBException {
+    private LayoutMigration migration(DeviceConfig config, PackedBlocks packed, DeviceFormat format)
+            throws RocksDBException {
         return new LayoutMigration(
                 "move-" + directory.getFileName(),
                 store,

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,13 +175,8 @@ final class Negotiation {
                 dataDigest = chosen.equals(CRC32C);
                 yield chosen;
             }
-            case "MaxConnections" -> {
-                String answer = lesser(value, 1, 65_535, connectionsOffered);
-                if (!answer.equals(REJECT)) {
-                    maxConnections = Integer.parseInt(answer);
-                }
-                yield answer;
-            }
+            case "MaxConnections" ->
+                    lesser(value, 1, 65_535, connectionsOffered, agreed -> maxConnections = agreed);
             case "InitialR2T" -> {
                 initialR2t = !value.equals(NO);
                 yield isBoolean(value) ? value : REJECT;
@@ -218,23 +214,18 @@ final class Negotiation {
                 defaultTime2Wait = seconds;
                 yield Integer.toString(seconds);
             }
-            case "DefaultTime2Retain" -> lesser(value, 0, 3600, 0);
-            case "MaxOutstandingR2T" -> {
-                String answer = lesser(value, 1, 65_535, limits.maxOutstandingR2t());
-                if (!answer.equals(REJECT)) {
-                    maxOutstandingR2t = Integer.parseInt(answer);
-                }
-                yield answer;
-            }
+            case "DefaultTime2Retain" -> lesser(value, 0, 3600, 0, _ -> {});
+            case "MaxOutstandingR2T" ->
+                    lesser(
+                            value,
+                            1,
+                            65_535,
+                            limits.maxOutstandingR2t(),
+                            agreed -> maxOutstandingR2t = agreed);
             case "DataPDUInOrder", "DataSequenceInOrder" -> isBoolean(value) ? YES : REJECT;
-            case "ErrorRecoveryLevel" -> lesser(value, 0, 2, 0);
-            case "iSCSIProtocolLevel" -> {
-                String answer = lesser(value, 0, 31, PROTOCOL_LEVEL_MAX);
-                if (!answer.equals(REJECT)) {
-                    protocolLevel = Integer.parseInt(answer);
-                }
-                yield answer;
-            }
+            case "ErrorRecoveryLevel" -> lesser(value, 0, 2, 0, _ -> {});
+            case "iSCSIProtocolLevel" ->
+                    lesser(value, 0, 31, PROTOCOL_LEVEL_MAX, agreed -> protocolLevel = agreed);
             case "TaskReporting" -> contains(value, "RFC3720") ? "RFC3720" : REJECT;
             case "IFMarker", "OFMarker", "IFMarkInt", "OFMarkInt" -> REJECT;
             default -> NOT_UNDERSTOOD;
@@ -263,9 +254,14 @@ final class Negotiation {
         return false;
     }
 
-    private static String lesser(String value, int min, int max, int ours) {
+    private static String lesser(String value, int min, int max, int ours, IntConsumer onAgreed) {
         int theirs = number(value, min, max);
-        return theirs < 0 ? REJECT : Integer.toString(Math.min(theirs, ours));
+        if (theirs < 0) {
+            return REJECT;
+        }
+        int agreed = Math.min(theirs, ours);
+        onAgreed.accept(agreed);
+        return Integer.toString(agreed);
     }
 
     /**

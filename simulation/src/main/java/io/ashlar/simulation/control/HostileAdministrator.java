@@ -86,7 +86,8 @@ final class HostileAdministrator {
         boolean flag = random.chance(0.5);
         int bytes = pick(1, 3, 4) * 64 * 1024;
         int node = random.pick(site.cluster().nodes()).value();
-        switch (random.nextInt(15)) {
+        int choice = random.nextInt(15);
+        switch (choice) {
             case 0 ->
                     send(
                             "create volume",
@@ -147,6 +148,12 @@ final class HostileAdministrator {
                                             new Schemas.StartJob(
                                                     "FLATTEN", null, volume, null, null)));
             case 8 -> move(volume, pool);
+            default -> changeAttribute(choice, volume, flag, node);
+        }
+    }
+
+    private void changeAttribute(int choice, String volume, boolean flag, int node) {
+        switch (choice) {
             case 9 ->
                     send(
                             "change owner",

@@ -137,6 +137,10 @@ final class Operator {
                 "create the project",
                 state -> state.projects().all().containsKey(Tenant.PROJECT),
                 api -> api.access.projects.create(Tenant.project()));
+        setUpMirror();
+    }
+
+    private void setUpMirror() {
         boolean isPaired = false;
         while (!isPaired) {
             isPaired =

@@ -232,142 +232,37 @@ public final class FaultInjector {
         NodeId node = random.pick(target.nodes());
         NodeId other = other(node);
         switch (kind) {
-            case KILL -> {
-                if (target.isUp(node)) {
-                    target.kill(node);
-                    restartLater(node);
-                }
-            }
-            case POWER_CUT -> {
-                if (target.isUp(node)) {
-                    target.cutPower(node);
-                    restartLater(node);
-                }
-            }
-            case POWER_CUT_OF_ALL -> {
-                if (random.chance(0.3)) {
-                    for (NodeId each : target.nodes()) {
-                        if (target.isUp(each)) {
-                            target.cutPower(each);
-                            restartLater(each);
-                        }
-                    }
-                }
-            }
-            case PAUSE -> {
-                if (target.isUp(node)) {
-                    target.pause(node);
-                    later(() -> target.resume(node));
-                }
-            }
-            case PAUSE_IN_STEP -> {
-                if (target.isUp(node)) {
-                    target.pauseInStep(node);
-                    later(() -> target.resume(node));
-                }
-            }
-            case CUT_ONE_WAY -> {
-                target.network().cut(node, other);
-                later(() -> target.network().heal(node, other));
-            }
-            case CUT_BOTH_WAYS -> {
-                cutBoth(node, other);
-                later(() -> healBoth(node, other));
-            }
-            case BREAK_LANE -> {
-                if (random.chance(0.4)) {
-                    blockRaft(node);
-                } else {
-                    breakLane(node, other);
-                }
-            }
-            case DEAFEN -> {
-                target.network().deafen(node);
-                later(() -> target.network().endDeafness(node));
-            }
-            case ISOLATE -> {
-                for (NodeId each : target.nodes()) {
-                    if (!each.equals(node)) {
-                        cutBoth(node, each);
-                    }
-                }
-                later(() -> {
-                    for (NodeId each : target.nodes()) {
-                        if (!each.equals(node)) {
-                            healBoth(node, each);
-                        }
-                    }
-                });
-            }
+            case KILL -> kill(node);
+            case POWER_CUT -> cutPower(node);
+            case POWER_CUT_OF_ALL -> cutPowerOfAll();
+            case PAUSE -> pause(node);
+            case PAUSE_IN_STEP -> pauseInStep(node);
+            case CUT_ONE_WAY -> cutOneWay(node, other);
+            case CUT_BOTH_WAYS -> cutBothWays(node, other);
+            case BREAK_LANE -> breakAnyLane(node, other);
+            case DEAFEN -> deafen(node);
+            case ISOLATE -> isolate(node);
             case STALL -> target.network().stall(node, other, length());
             case BREAK_STREAMS -> target.network().breakStreams(node, other);
-            case FREEZE_VIEW -> {
-                if (target.isUp(node)) {
-                    target.freezeView(node, length());
-                }
-            }
-            case MOVE_OWNER -> {
-                if (target.isUp(node)) {
-                    target.moveOwner(random.pick(target.volumes()), node);
-                }
-            }
+            case FREEZE_VIEW -> freezeView(node);
+            case MOVE_OWNER -> moveOwner(node);
             case MOVE_PLANNED -> target.planMove(random.pick(target.volumes()), node);
-            case FILL_DISK -> {
-                target.fillDisk(node, true, false);
-                world.after(
-                        300 * SimWorld.MILLI,
-                        () -> {
-                            if (!stopped && random.chance(0.5)) {
-                                target.fillDisk(node, true, true);
-                            }
-                        });
-                later(() -> target.fillDisk(node, false, false));
-            }
+            case FILL_DISK -> fillDisk(node);
             case CHANGE_TIMERS -> changeTimers();
             case FLICKER_ROOM -> flickerRoom(node, 40);
             case MOVE_REPLICAS -> target.nodes().forEach(target::moveReplicas);
             case HANG_DISK -> target.hangDisk(node, 3 * length());
-            case SLOW_DISK -> {
-                if (!hasSlowDisk) {
-                    hasSlowDisk = true;
-                    target.slowDownDisk(node);
-                }
-            }
+            case SLOW_DISK -> slowDownDisk(node);
             case CHANGE_REPLICAS -> target.changeReplicas();
             case UPGRADE_NODE -> upgradeNodes();
-            case FLIP_BITS -> {
-                List<NodeId> nodes = target.nodes();
-                target.flipBits(nodes.get(Math.floorMod(decaying, nodes.size())));
-            }
-            case SCRUB -> {
-                target.disturbJobs();
-                target.scrub();
-            }
-            case CUT_HOST -> {
-                if (!target.hosts().isEmpty()) {
-                    NodeId host = random.pick(target.hosts());
-                    boolean toNode = random.chance(0.7);
-                    boolean toHost = !toNode || random.chance(0.5);
-                    if (toNode) {
-                        target.network().cut(host, node);
-                    }
-                    if (toHost) {
-                        target.network().cut(node, host);
-                    }
-                    later(() -> healBoth(host, node));
-                }
-            }
+            case FLIP_BITS -> flipBits();
+            case SCRUB -> scrub();
+            case CUT_HOST -> cutHost(node);
             case RESTART_AT_ONCE -> restartAtOnce(node);
             case PREFER_ANOTHER -> target.preferAnotherPrimary();
             case MOVE_TARGETS -> target.moveTargets();
             case SPLIT -> target.split();
-            case SPLIT_BESIDE_BLIND_NODE -> {
-                if (target.isUp(node)) {
-                    target.freezeView(node, length());
-                }
-                target.split();
-                target.moveTargets();
-            }
+            case SPLIT_BESIDE_BLIND_NODE -> splitBeside(node);
             case FLICKER_TARGETS ->
                     target.moveTargetsAndBack(
                             random.skewed(SimWorld.MILLI, 3_000 * SimWorld.MILLI));
@@ -379,25 +274,9 @@ public final class FaultInjector {
                 ambushes.restartNextMember();
                 target.moveTargets();
             }
-            case DRAIN -> {
-                target.drain(node);
-                later(() -> target.undrain(node));
-            }
-            case REPLACE_DISK -> {
-                if (disksLost == 0 && target.isUp(node) && target.replaceDisk(node)) {
-                    disksLost++;
-                    restartLater(node);
-                }
-            }
-            case FAIL_DISK -> {
-                if (disksLost == 0 && target.isUp(node) && target.failDisk(node)) {
-                    disksLost++;
-                    later(() -> {
-                        target.replaceFailedDisks(node);
-                        restartLater(node);
-                    });
-                }
-            }
+            case DRAIN -> drain(node);
+            case REPLACE_DISK -> replaceDisk(node);
+            case FAIL_DISK -> failDisk(node);
             case ISOLATE_PRIMARY_BLIND -> ambushes.isolateBlind(primary());
             case DELAY_ANSWERS_TO_BLIND_PRIMARY -> ambushes.delayAnswers(primary());
             case STRAND_PRIMARY -> ambushes.strand(primary());
@@ -413,6 +292,167 @@ public final class FaultInjector {
             case ISOLATE_PAIR_BLIND -> ambushes.isolatePair(primary());
             case HAND_OVER_BESIDE_BLIND_BACKUP -> ambushes.handOverBeside(primary());
         }
+    }
+
+    private void cutPowerOfAll() {
+        if (random.chance(0.3)) {
+            for (NodeId each : target.nodes()) {
+                if (target.isUp(each)) {
+                    target.cutPower(each);
+                    restartLater(each);
+                }
+            }
+        }
+    }
+
+    private void isolate(NodeId node) {
+        for (NodeId each : target.nodes()) {
+            if (!each.equals(node)) {
+                cutBoth(node, each);
+            }
+        }
+        later(() -> {
+            for (NodeId each : target.nodes()) {
+                if (!each.equals(node)) {
+                    healBoth(node, each);
+                }
+            }
+        });
+    }
+
+    private void fillDisk(NodeId node) {
+        target.fillDisk(node, true, false);
+        world.after(
+                300 * SimWorld.MILLI,
+                () -> {
+                    if (!stopped && random.chance(0.5)) {
+                        target.fillDisk(node, true, true);
+                    }
+                });
+        later(() -> target.fillDisk(node, false, false));
+    }
+
+    private void cutHost(NodeId node) {
+        if (!target.hosts().isEmpty()) {
+            NodeId host = random.pick(target.hosts());
+            boolean toNode = random.chance(0.7);
+            boolean toHost = !toNode || random.chance(0.5);
+            if (toNode) {
+                target.network().cut(host, node);
+            }
+            if (toHost) {
+                target.network().cut(node, host);
+            }
+            later(() -> healBoth(host, node));
+        }
+    }
+
+    private void replaceDisk(NodeId node) {
+        if (disksLost == 0 && target.isUp(node) && target.replaceDisk(node)) {
+            disksLost++;
+            restartLater(node);
+        }
+    }
+
+    private void failDisk(NodeId node) {
+        if (disksLost == 0 && target.isUp(node) && target.failDisk(node)) {
+            disksLost++;
+            later(() -> {
+                target.replaceFailedDisks(node);
+                restartLater(node);
+            });
+        }
+    }
+
+    private void breakAnyLane(NodeId node, NodeId other) {
+        if (random.chance(0.4)) {
+            blockRaft(node);
+        } else {
+            breakLane(node, other);
+        }
+    }
+
+    private void kill(NodeId node) {
+        if (target.isUp(node)) {
+            target.kill(node);
+            restartLater(node);
+        }
+    }
+
+    private void cutPower(NodeId node) {
+        if (target.isUp(node)) {
+            target.cutPower(node);
+            restartLater(node);
+        }
+    }
+
+    private void pause(NodeId node) {
+        if (target.isUp(node)) {
+            target.pause(node);
+            later(() -> target.resume(node));
+        }
+    }
+
+    private void pauseInStep(NodeId node) {
+        if (target.isUp(node)) {
+            target.pauseInStep(node);
+            later(() -> target.resume(node));
+        }
+    }
+
+    private void cutOneWay(NodeId node, NodeId other) {
+        target.network().cut(node, other);
+        later(() -> target.network().heal(node, other));
+    }
+
+    private void cutBothWays(NodeId node, NodeId other) {
+        cutBoth(node, other);
+        later(() -> healBoth(node, other));
+    }
+
+    private void deafen(NodeId node) {
+        target.network().deafen(node);
+        later(() -> target.network().endDeafness(node));
+    }
+
+    private void slowDownDisk(NodeId node) {
+        if (!hasSlowDisk) {
+            hasSlowDisk = true;
+            target.slowDownDisk(node);
+        }
+    }
+
+    private void splitBeside(NodeId node) {
+        freezeView(node);
+        target.split();
+        target.moveTargets();
+    }
+
+    private void freezeView(NodeId node) {
+        if (target.isUp(node)) {
+            target.freezeView(node, length());
+        }
+    }
+
+    private void moveOwner(NodeId node) {
+        if (target.isUp(node)) {
+            target.moveOwner(random.pick(target.volumes()), node);
+        }
+    }
+
+    private void drain(NodeId node) {
+        target.drain(node);
+        later(() -> target.undrain(node));
+    }
+
+    private void flipBits() {
+        List<NodeId> nodes = target.nodes();
+        target.flipBits(nodes.get(Math.floorMod(decaying, nodes.size())));
+    }
+
+    private void scrub() {
+        target.disturbJobs();
+        target.scrub();
     }
 
     /** Upgrades one node after the other. */

@@ -47,43 +47,9 @@ final class PoolRules {
                     Reason.EXISTS, "pool " + name + " exists already; choose another name");
         }
         int pgCount = command.groups().size();
-        if (Integer.bitCount(pgCount) != 1 || pgCount > Limits.GROUPS_PER_POOL_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
-                    "pool "
-                            + name
-                            + " with "
-                            + pgCount
-                            + " placement groups; use a power of two up to "
-                            + Limits.GROUPS_PER_POOL_MAX);
-        }
-        if (command.replicas() < 1
-                || command.replicas() > Limits.REPLICAS_MAX
-                || command.inSyncMin() < 1
-                || command.inSyncMin() > command.replicas()) {
-            return step.rejected(
-                    Reason.INVALID,
-                    "pool "
-                            + name
-                            + " with "
-                            + command.replicas()
-                            + " replicas, at least "
-                            + command.inSyncMin()
-                            + " in sync; use 1 to "
-                            + Limits.REPLICAS_MAX
-                            + " replicas and a minimum between 1 and their number");
-        }
-        if (state.pools().size() >= Limits.POOLS_MAX
-                || state.placementGroups().size() + pgCount > Limits.GROUPS_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
-                    "pool "
-                            + name
-                            + " would exceed "
-                            + Limits.POOLS_MAX
-                            + " pools or "
-                            + Limits.GROUPS_MAX
-                            + " placement groups; use fewer groups");
+        String excess = sizeProblem(state, command);
+        if (excess != null) {
+            return step.rejected(Reason.INVALID, "pool " + name + excess);
         }
         int id = state.nextPoolId();
         DeviceChoice devices = new DeviceChoice(state);
@@ -143,6 +109,38 @@ final class PoolRules {
                         command.inSyncMin(),
                         command.compression());
         return step.applied(state.withPool(pool.with(layout), groups), id);
+    }
+
+    private static @Nullable String sizeProblem(
+            ControlState state, ClusterCommand.CreatePool command) {
+        int pgCount = command.groups().size();
+        if (Integer.bitCount(pgCount) != 1 || pgCount > Limits.GROUPS_PER_POOL_MAX) {
+            return " with "
+                    + pgCount
+                    + " placement groups; use a power of two up to "
+                    + Limits.GROUPS_PER_POOL_MAX;
+        }
+        if (command.replicas() < 1
+                || command.replicas() > Limits.REPLICAS_MAX
+                || command.inSyncMin() < 1
+                || command.inSyncMin() > command.replicas()) {
+            return " with "
+                    + command.replicas()
+                    + " replicas, at least "
+                    + command.inSyncMin()
+                    + " in sync; use 1 to "
+                    + Limits.REPLICAS_MAX
+                    + " replicas and a minimum between 1 and their number";
+        }
+        if (state.pools().size() >= Limits.POOLS_MAX
+                || state.placementGroups().size() + pgCount > Limits.GROUPS_MAX) {
+            return " would exceed "
+                    + Limits.POOLS_MAX
+                    + " pools or "
+                    + Limits.GROUPS_MAX
+                    + " placement groups; use fewer groups";
+        }
+        return null;
     }
 
     static Result compress(Step step, ClusterCommand.CompressPool command) {
