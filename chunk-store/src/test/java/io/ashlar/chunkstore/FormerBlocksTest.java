@@ -50,9 +50,15 @@ class FormerBlocksTest {
         }
     }
 
-    /** Its journal holds all that the tests do, so that RocksDB writes no files meanwhile. */
+    /**
+     * Its journal holds all that the tests do, so that RocksDB writes no files meanwhile. It has a
+     * capacity of its own, since the migration waits while the device's space is low.
+     */
     private static DeviceConfig config(Path directory) {
-        return TestDevice.config(directory).withMemory(64 << 20, 4 << 20);
+        return TestDevice.config(directory)
+                .withJournalBytes(64 << 20)
+                .withCapacityBytes(2L << 30)
+                .withMemory(64 << 20, 4 << 20);
     }
 
     private static BlockRange range(int chunk) {
