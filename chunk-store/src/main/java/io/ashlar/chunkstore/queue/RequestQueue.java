@@ -182,7 +182,7 @@ public final class RequestQueue<R extends Request, W extends Request> {
      */
     public void onWritten(long nowNanos, boolean wasFsynced) {
         if (wasFsynced) {
-            limit.onCommit(commitBytes, nowNanos - commitNanos);
+            limit.onCommit(commitBytes, nowNanos - commitNanos, nowNanos);
         }
         isWritesTurn = false;
         writesHeldSince = nowNanos;

@@ -9,6 +9,7 @@ import io.ashlar.common.queue.Request;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,6 +55,23 @@ class SharedDiskTest {
             }
         }
         return new Result(largeBytes / 9.0, smallNanosMax);
+    }
+
+    /** Other devices on the same disk, or a busy CPU, delay small commits too. */
+    @Test
+    void commitsThatAreSlowUnderLoadDoNotRaiseTheLimit() {
+        CommitLimit limit = new CommitLimit();
+        limit.onCommit(4096, 300_000, 0);
+        for (long now = 0; now < 60 * SECOND; now += 10_000_000) {
+            limit.onCommit(limit.bytes(), limit.bytes() * 10, now);
+            limit.onCommit(4096, 3_000_000, now);
+        }
+        assertThat(limit.bytes()).isLessThan(2 * CommitLimit.BYTES_MIN);
+
+        for (long now = 62 * SECOND; now < 63 * SECOND; now += 5_000_000) {
+            limit.onCommit(4096, 3_000_000, now);
+        }
+        assertThat(limit.bytes()).as("once they are slow without load").isGreaterThan(2 << 20);
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import io.ashlar.replication.transport.frames.HelloAck;
 import io.ashlar.replication.transport.frames.HelloRefused;
 import io.ashlar.replication.transport.frames.LinkSignal;
 import io.ashlar.replication.transport.frames.PeerFrame;
+import io.ashlar.replication.transport.frames.ReceiveWindow;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import java.net.InetSocketAddress;
@@ -33,6 +34,7 @@ final class InboundConnection extends FrameDecoder {
     /** Poll interval while reading is paused. */
     private static final long HELD_NANOS = 5_000_000L;
 
+    private final ReceiveWindow window;
     private TransportLane lane;
     private @Nullable ProcessId peer;
     private final InboundUpgrade upgrade = new InboundUpgrade(this);
@@ -42,8 +44,9 @@ final class InboundConnection extends FrameDecoder {
     private boolean isPaused;
     private boolean hasLeftTls;
 
-    InboundConnection(TransportLane lane) {
+    InboundConnection(TransportLane lane, ReceiveWindow window) {
         this.lane = lane;
+        this.window = window;
     }
 
     TransportLane lane() {
@@ -181,6 +184,9 @@ final class InboundConnection extends FrameDecoder {
         boolean wasHeard = wasHeard();
         super.onTick();
         upgrade.onTick(wasHeard);
+        if (lane.lane() == Lane.DATA && wasHeard) {
+            window.apply();
+        }
         if (isPaused && !isEnded()) {
             tcp().readOnce();
         }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutgoingConnection extends FrameDecoder {
     /** Maximum bytes written to the link per event loop iteration, for fairness. */
-    private static final int DRAIN_BYTES_MAX = 1024 * 1024;
+    private static final int DRAIN_BYTES_MAX = 512 * 1024;
 
     /** Keepalives and ticks have the same period, so a tick may pass without one. */
     private static final int ALIVE_TICKS = 2;

@@ -7,6 +7,7 @@ import io.ashlar.common.data.WireFormatException;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.transport.frames.Hello;
 import io.ashlar.replication.transport.frames.PeerFrame;
+import io.ashlar.replication.transport.frames.ReceiveWindow;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -63,7 +64,7 @@ final class TransportLane {
     private static final int READ_BYTES_MAX = 256 * 1024;
 
     /** More than a host's socket gets, so that a backlog stays with the host that causes it. */
-    private static final int READS_PER_TURN = 4;
+    private static final int READS_PER_TURN = 2;
 
     private static final WriteBufferWaterMark WATERMARKS =
             new WriteBufferWaterMark(128 * 1024, 256 * 1024);
@@ -187,7 +188,7 @@ final class TransportLane {
     }
 
     private void onAccepted(SocketChannel channel) {
-        InboundConnection connection = new InboundConnection(this);
+        InboundConnection connection = new InboundConnection(this, new ReceiveWindow(channel));
         if (take(connection)) {
             configure(channel, connection, true);
         } else {
