@@ -2,43 +2,46 @@ package io.ashlar.replication;
 
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Messages of a stream that stay in order among themselves (docs/protocol.md, "Streams"). A message
  * may overtake those of other flows while they are queued at the sender.
  *
  * @param key the same for all messages of the flow
- * @param volume whose share of the link this message uses; null for the share of everything else
+ * @param share the volume, or kind of traffic, whose turns on the link this message uses
  */
-public record Flow(Object key, @Nullable VolumeId volume) {
+public record Flow(Object key, Object share) {
     private enum Kind {
         REQUESTS,
-        DATA_REPLIES,
-        OTHER_REPLIES,
         PARTS,
-        PART_REPLIES,
+        EMPTY_REPLIES,
+        SMALL_REPLIES,
+        LARGE_REPLIES,
         FRAGMENTS,
-        PROBES
+        PROBES,
+        BACKGROUND
     }
 
     private record OfVolume(Kind kind, VolumeId volume) {}
 
-    /** Primaries' replies with data. Owners match replies by id, so they need no order. */
-    public static final Flow DATA_REPLIES = new Flow(Kind.DATA_REPLIES, null);
+    private static final int SMALL_REPLY_BYTES_MAX = 64 << 10;
 
-    public static final Flow OTHER_REPLIES = new Flow(Kind.OTHER_REPLIES, null);
+    private static final Flow EMPTY_REPLIES = new Flow(Kind.EMPTY_REPLIES, Kind.EMPTY_REPLIES);
+    private static final Flow SMALL_REPLIES = new Flow(Kind.SMALL_REPLIES, Kind.SMALL_REPLIES);
+    private static final Flow LARGE_REPLIES = new Flow(Kind.LARGE_REPLIES, Kind.LARGE_REPLIES);
 
-    /** Owners' replies to parts that have succeeded. */
-    public static final Flow PART_REPLIES = new Flow(Kind.PART_REPLIES, null);
+    public static final Flow FRAGMENTS = new Flow(Kind.FRAGMENTS, Kind.FRAGMENTS);
 
-    public static final Flow FRAGMENTS = new Flow(Kind.FRAGMENTS, null);
+    /** Latency probes and queries of statistics, with their replies. */
+    public static final Flow PROBES = new Flow(Kind.PROBES, Kind.PROBES);
 
-    /** Latency probes and their replies. */
-    public static final Flow PROBES = new Flow(Kind.PROBES, null);
+    /** A message between two replicas of a group that has no entry. */
+    public static Flow ofGroup(PgId pg) {
+        return new Flow(pg, Kind.BACKGROUND);
+    }
 
-    /** All messages between two replicas of a group. */
-    public static Flow ofGroup(PgId pg, @Nullable VolumeId volume) {
+    /** An entry, which is in the same flow as its group's other messages. */
+    public static Flow ofGroup(PgId pg, VolumeId volume) {
         return new Flow(pg, volume);
     }
 
@@ -50,5 +53,16 @@ public record Flow(Object key, @Nullable VolumeId volume) {
     /** An ingress's parts for one volume. */
     public static Flow ofParts(VolumeId volume) {
         return new Flow(new OfVolume(Kind.PARTS, volume), volume);
+    }
+
+    /**
+     * A primary's reply, or an owner's reply to a part that has succeeded. They are matched by id,
+     * and do not name their volume.
+     */
+    public static Flow ofReply(int dataBytes) {
+        if (dataBytes == 0) {
+            return EMPTY_REPLIES;
+        }
+        return dataBytes > SMALL_REPLY_BYTES_MAX ? LARGE_REPLIES : SMALL_REPLIES;
     }
 }

@@ -1,6 +1,5 @@
 package io.ashlar.chunkstore.queue;
 
-import io.ashlar.common.VolumeId;
 import io.ashlar.common.queue.Request;
 import io.ashlar.common.queue.WaitingRequests;
 import java.util.List;
@@ -45,7 +44,7 @@ public final class RequestQueue<R extends Request, W extends Request> {
 
     private final CommitLimit limit = new CommitLimit();
 
-    private @Nullable VolumeId lastVolume;
+    private @Nullable Object lastVolume;
     private boolean wasLastSmall;
     private boolean isShared;
 
@@ -100,7 +99,7 @@ public final class RequestQueue<R extends Request, W extends Request> {
             writesHeldSince = nowNanos;
         }
         writes.add(write);
-        VolumeId volume = write.volume();
+        Object volume = write.volume();
         if (volume != null) {
             boolean isSmall = write.bytes() <= SMALL_BYTES_MAX;
             if (lastVolume != null && (isSmall || wasLastSmall) && !volume.equals(lastVolume)) {

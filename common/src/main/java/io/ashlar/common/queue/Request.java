@@ -1,16 +1,15 @@
 package io.ashlar.common.queue;
 
 import io.ashlar.common.BlockRange;
-import io.ashlar.common.VolumeId;
 import org.jspecify.annotations.Nullable;
 
 /** The scheduler's view of a request. */
 public interface Request {
     /**
-     * Returns its volume, for round-robin scheduling. Null for background I/O, which shares one
-     * queue.
+     * Returns its volume, or what else takes turns like one. Null for background I/O, which shares
+     * one queue.
      */
-    @Nullable VolumeId volume();
+    @Nullable Object volume();
 
     /** Requests with equal groups, such as the writes of a placement group, keep their order. */
     @Nullable Object group();

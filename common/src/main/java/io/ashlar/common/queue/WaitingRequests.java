@@ -3,7 +3,6 @@ package io.ashlar.common.queue;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.Check;
 import io.ashlar.common.Sizes;
-import io.ashlar.common.VolumeId;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -33,14 +32,14 @@ public final class WaitingRequests<T extends Request> {
     }
 
     /** One volume's requests, in arrival order. */
-    private record Line<T>(@Nullable VolumeId volume, ArrayDeque<Waiting<T>> waiting) {}
+    private record Line<T>(@Nullable Object volume, ArrayDeque<Waiting<T>> waiting) {}
 
     private final boolean isOrdered;
 
     /** Requests that are not assigned to a volume's queue yet. */
     private final ArrayDeque<T> arrived = new ArrayDeque<>();
 
-    private final Map<@Nullable VolumeId, Line<T>> lines = new HashMap<>();
+    private final Map<@Nullable Object, Line<T>> lines = new HashMap<>();
     private final ArrayDeque<Line<T>> turns = new ArrayDeque<>();
     private final Map<@Nullable Object, ArrayDeque<Waiting<T>>> groups = new HashMap<>();
 

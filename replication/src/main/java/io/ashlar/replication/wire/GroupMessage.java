@@ -49,7 +49,7 @@ public sealed interface GroupMessage extends PeerMessage
 
     @Override
     default Flow flow() {
-        return Flow.ofGroup(pg(), null);
+        return Flow.ofGroup(pg());
     }
 
     /**

@@ -257,9 +257,8 @@ public sealed interface RequestMessage extends PeerMessage {
 
         @Override
         public Flow flow() {
-            return reply.orElse(null) instanceof PgReply.Done done && done.data().length() > 0
-                    ? Flow.DATA_REPLIES
-                    : Flow.OTHER_REPLIES;
+            return Flow.ofReply(
+                    reply.orElse(null) instanceof PgReply.Done done ? done.data().length() : 0);
         }
 
         @Override

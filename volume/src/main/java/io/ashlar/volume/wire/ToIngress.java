@@ -31,7 +31,7 @@ public sealed interface ToIngress extends PeerMessage {
 
         @Override
         public Flow flow() {
-            return Flow.PART_REPLIES;
+            return Flow.ofReply(data.length());
         }
 
         @Override
@@ -210,6 +210,11 @@ public sealed interface ToIngress extends PeerMessage {
     record Counted(long incarnation, long id, VolumeTotals totals)
             implements ToIngress, CountedCodec {
         public static final int TYPE = 0x041B;
+
+        @Override
+        public Flow flow() {
+            return Flow.PROBES;
+        }
 
         @Override
         public long subject() {

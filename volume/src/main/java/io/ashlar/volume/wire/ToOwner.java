@@ -210,5 +210,10 @@ public sealed interface ToOwner extends PeerMessage {
     @Encoded(Values.class)
     record Count(long id, VolumeId volume) implements ToOwner, CountCodec {
         public static final int TYPE = 0x0406;
+
+        @Override
+        public Flow flow() {
+            return Flow.PROBES;
+        }
     }
 }

@@ -1,7 +1,6 @@
 package io.ashlar.replication.transport.frames;
 
 import io.ashlar.common.BlockRange;
-import io.ashlar.common.VolumeId;
 import io.ashlar.common.queue.Request;
 import io.ashlar.common.queue.WaitingRequests;
 import io.ashlar.replication.Flow;
@@ -36,8 +35,8 @@ public final class FrameBacklog {
         }
 
         @Override
-        public @Nullable VolumeId volume() {
-            return flow.volume();
+        public Object volume() {
+            return flow.share();
         }
 
         @Override
