@@ -84,7 +84,14 @@ final class QosBenchmark implements Runnable {
         }
         try (Workplace place = new Workplace()) {
             var initiator = new Initiator(place, false);
-            var cluster = new AshlarCluster(place, MEBIBYTES, 0, AshlarCluster.TLS);
+            var cluster =
+                    new AshlarCluster(
+                            place,
+                            place.home(),
+                            MEBIBYTES,
+                            0,
+                            AshlarCluster.TLS,
+                            AshlarCluster.SERVER_HEAP);
             cluster.create("second", MEBIBYTES, Map.of());
             int owner = cluster.request("GET", "/v1/volumes/demo", Map.of()).path("owner").asInt();
             if (cluster.request("GET", "/v1/volumes/second", Map.of()).path("owner").asInt()
