@@ -185,7 +185,7 @@ final class InboundConnection extends FrameDecoder {
         super.onTick();
         upgrade.onTick(wasHeard);
         if (lane.lane() == Lane.DATA && wasHeard) {
-            window.apply();
+            window.update();
         }
         if (isPaused && !isEnded()) {
             tcp().readOnce();

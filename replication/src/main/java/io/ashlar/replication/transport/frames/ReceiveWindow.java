@@ -1,10 +1,15 @@
 package io.ashlar.replication.transport.frames;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
-import java.util.OptionalInt;
+import io.netty.channel.unix.RawUnixChannelOption;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Limits a peer's TCP window to twice the bandwidth-delay product of a fast link. If this node
@@ -20,33 +25,64 @@ public final class ReceiveWindow {
     /** 25 Gbit/s, which is more than one event loop can receive. */
     private static final long BYTES_PER_MICROSECOND = 3_125;
 
+    /** Leaves the limit to the receive buffer. */
+    static final int UNLIMITED = 1 << 30;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReceiveWindow.class);
+
+    private static final int SOL_TCP = 6;
+
+    /** Where struct tcp_info has the shortest round trip of the last five minutes. */
+    private static final int MIN_RTT_AT = 148;
+
     private static final ChannelOption<Integer> TCP_WINDOW_CLAMP =
-            new IntegerUnixChannelOption("TCP_WINDOW_CLAMP", 6, 10);
+            new IntegerUnixChannelOption("TCP_WINDOW_CLAMP", SOL_TCP, 10);
+    private static final ChannelOption<ByteBuffer> TCP_INFO =
+            new RawUnixChannelOption("TCP_INFO", SOL_TCP, 11, MIN_RTT_AT + Integer.BYTES);
 
     private final Channel channel;
-    private final OptionalInt bytes;
+    private boolean isSupported;
+    private int bytes = UNLIMITED;
 
-    /** Call it before the connection carries data, which would add to its round trip. */
     public ReceiveWindow(Channel channel) {
         this.channel = channel;
-        this.bytes =
-                channel instanceof EpollSocketChannel socket && socket.isOpen()
-                        ? bytesFor(socket.tcpInfo().rtt())
-                        : OptionalInt.empty();
+        this.isSupported = channel instanceof EpollSocketChannel;
     }
 
-    /** Empty for a round trip that is long, or 0 because it was not measured. */
-    static OptionalInt bytesFor(long roundTripMicros) {
+    /**
+     * @param roundTripMicros 0 if it was not measured
+     */
+    static int bytesFor(long roundTripMicros) {
         long bytes = 2 * roundTripMicros * BYTES_PER_MICROSECOND;
-        return bytes == 0 || bytes > BYTES_MAX
-                ? OptionalInt.empty()
-                : OptionalInt.of((int) Math.max(bytes, BYTES_MIN));
+        return bytes == 0 || bytes > BYTES_MAX ? UNLIMITED : (int) Math.max(bytes, BYTES_MIN);
     }
 
-    /** Must be repeated, since the kernel raises the limit whenever it enlarges the buffer. */
-    public void apply() {
-        if (bytes.isPresent() && channel.isOpen()) {
-            channel.config().setOption(TCP_WINDOW_CLAMP, bytes.getAsInt());
+    /** The limit that was last set. */
+    int bytes() {
+        return bytes;
+    }
+
+    /**
+     * Must be repeated: the route may change, and the kernel raises the limit whenever it enlarges
+     * the buffer.
+     */
+    public void update() {
+        if (!isSupported || !channel.isOpen()) {
+            return;
+        }
+        try {
+            ByteBuffer info = channel.config().getOption(TCP_INFO).order(ByteOrder.nativeOrder());
+            int wanted = bytesFor(Integer.toUnsignedLong(info.getInt(MIN_RTT_AT)));
+            if (wanted != UNLIMITED || bytes != UNLIMITED) {
+                channel.config().setOption(TCP_WINDOW_CLAMP, wanted);
+                bytes = wanted;
+            }
+        } catch (ChannelException e) {
+            isSupported = false;
+            LOG.debug(
+                    "the TCP window for {} is not limited: {}",
+                    channel.remoteAddress(),
+                    e.toString());
         }
     }
 }
