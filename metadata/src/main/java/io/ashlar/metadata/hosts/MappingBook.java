@@ -86,10 +86,6 @@ public record MappingBook(
         return new MappingBook(modes, fencedHosts, SortedMaps.copyOf(others), snapshotViews);
     }
 
-    public MappingBook withSnapshotViews(SortedMap<VolumeId, Source> others) {
-        return new MappingBook(modes, fencedHosts, freedLuns, SortedMaps.copyOf(others));
-    }
-
     /** The views of a volume's snapshots. */
     public SortedSet<VolumeId> viewsOf(VolumeId volume) {
         return indexed(snapshotViews).keysOf(volume);

@@ -346,12 +346,6 @@ public record ControlState(
         return withPlacementGroups(SortedMaps.with(placementGroups, group.id(), group));
     }
 
-    public ControlState withGroups(Collection<PgConfig> changed) {
-        TreeMap<PgId, PgConfig> all = new TreeMap<>(placementGroups);
-        changed.forEach(group -> all.put(group.id(), group));
-        return withPlacementGroups(Collections.unmodifiableSortedMap(all));
-    }
-
     public Timeline timeline() {
         return new Timeline(history.segments(), index);
     }
