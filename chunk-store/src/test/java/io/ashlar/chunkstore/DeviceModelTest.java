@@ -20,10 +20,17 @@ class DeviceModelTest {
     @TempDir Path directory;
 
     @Test
+    void oneEpisodeServesNoWrongData() throws IOException {
+        run(1, 0);
+    }
+
+    @Test
     @Tag("long")
     void neverServesWrongDataAndSurvivesAFullDisk() throws IOException {
-        long seconds = Long.getLong("ashlar.model.seconds", 30);
-        long firstSeed = Long.getLong("ashlar.model.seed", 1);
+        run(Long.getLong("ashlar.model.seed", 1), Long.getLong("ashlar.model.seconds", 30));
+    }
+
+    private void run(long firstSeed, long seconds) throws IOException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         Map<String, Integer> counts = new TreeMap<>();
         long seed = firstSeed;

@@ -59,9 +59,18 @@ class ProcessDeathTest {
 
     /** SIGKILL at any time: what was acknowledged is there, and nothing is there in part. */
     @Test
-    @Tag("long")
     void killedProcessLosesNothingAcknowledged() throws Exception {
-        for (int count : new int[] {3, 400, 1500}) {
+        killAfter(400);
+    }
+
+    @Test
+    @Tag("long")
+    void processKilledAgainAndAgainLosesNothingAcknowledged() throws Exception {
+        killAfter(3, 400, 1500);
+    }
+
+    private void killAfter(int... counts) throws Exception {
+        for (int count : counts) {
             Process process = start("true");
             List<String> lines = new ArrayList<>();
             try (BufferedReader out = process.inputReader()) {
