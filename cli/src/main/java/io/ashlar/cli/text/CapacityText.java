@@ -14,7 +14,7 @@ public final class CapacityText {
 
     public static String all(Schemas.Capacity capacity) {
         Fields text = new Fields(10);
-        text.add("capacity", size(capacity.capacityBytes()) + ", all replicas counted");
+        text.add("capacity", size(capacity.capacityBytes()) + ", including redundancy");
         text.add("used", size(capacity.usedBytes()));
         text.add("promised", size(capacity.promisedBytes()) + ", if hosts filled every volume");
         text.add("left", size(capacity.leftBytes()));

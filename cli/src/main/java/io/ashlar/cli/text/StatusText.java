@@ -36,7 +36,7 @@ public final class StatusText {
         text.add("copying", copying(status.copying()));
         text.format(
                 "space",
-                "%s used of %s, all replicas counted",
+                "%s used of %s, including redundancy",
                 size(status.space().usedBytes()),
                 size(status.space().capacityBytes()));
         text.add("", fileSystems(status.nodes()));
@@ -345,7 +345,7 @@ public final class StatusText {
         text.add("identity", volume.identity());
         text.format("size", "%s (%s bytes)", size(volume.bytes()), volume.bytes());
         if (volume.usedBytes() != null) {
-            text.add("used", size(volume.usedBytes()) + " at most, one replica counted");
+            text.add("used", size(volume.usedBytes()) + " at most, without redundancy");
         }
         text.format("blocks", "%s bytes, physical 4096", volume.logicalBlockBytes());
         text.add("pool", volume.pool());
