@@ -483,9 +483,9 @@ class HealthCodesTest extends ApiFixture {
                     mirror(next -> next.problems = new Mirror.Problems(true, "", ""));
             case MIRROR_MISMATCH ->
                     mirror(next ->
-                            next.verification(
+                            next.verification =
                                     new Mirror.Verification(
-                                            Optional.empty(), 0, "volume db differs")));
+                                            Optional.empty(), 0, "volume db differs"));
             case VOLUME_BACKUP_FAILED ->
                     backUp(0, status -> status.error("the server is full; free some space"));
             case VOLUME_BACKUP_OVERDUE -> backUp(Duration.ofHours(3).toMillis(), _ -> {});
