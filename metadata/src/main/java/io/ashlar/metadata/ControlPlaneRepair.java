@@ -113,7 +113,7 @@ public final class ControlPlaneRepair {
     /**
      * Has a leader commit a command.
      *
-     * @param view that leader's
+     * @param view the leader's view
      */
     public void submit(long generation, Voter leader, ControlState view, Command command)
             throws IOException {
@@ -169,7 +169,7 @@ public final class ControlPlaneRepair {
     }
 
     /**
-     * @throws EngineException if this node runs elsewhere, as these nodes know it
+     * @throws EngineException if these nodes report that this node is running elsewhere
      */
     public void refuseDuplicate(long generation, List<Voter> peers) {
         new RemoteLog(engine(generation)).refuseDuplicate(peers);

@@ -28,7 +28,7 @@ public interface MetadataClient {
         return timerChoice().timers();
     }
 
-    /** Chooses those timers; the same object each time. */
+    /** Returns the object that chooses the timers; always the same instance. */
     TimerChoice timerChoice();
 
     /**
@@ -66,7 +66,7 @@ public interface MetadataClient {
     /** Whether the engine has had recent contact with a leader. */
     boolean isInTouch();
 
-    /** That contact in detail. Does not block. */
+    /** The details of the contact with the leader. Does not block. */
     default LeaderContact leaderContact() {
         return LeaderContact.UNKNOWN;
     }

@@ -89,7 +89,7 @@ public interface PeerTransport {
      */
     default void probe(NodeId to, boolean isFullSize) {}
 
-    /** Whether the event loop that exchanges data with a node has yet to send the last probe. */
+    /** Whether the event loop that exchanges data with a node has not sent the last probe yet. */
     default boolean isProbeLate(NodeId to) {
         return false;
     }

@@ -79,7 +79,7 @@ public record PgRules(Set<Rule> off) {
         READ_WAIT,
         /** A partial-block write locks its range during the read-modify-write. */
         WIDEN_HELD,
-        /** A write skips the range lock only while nothing holds or awaits it. */
+        /** A write skips the range lock only while nothing holds it or waits for it. */
         SHORT_PATH_UNLOCKED,
 
         /** COMPARE AND WRITE locks its block from the comparison until its entry is appended. */
@@ -167,7 +167,7 @@ public record PgRules(Set<Rule> off) {
         INVENTORY_CHECKED,
         /** Damage that cannot be repaired is recorded in the control state. */
         DAMAGE_RECORDED,
-        /** A stripe whose blocks are lost holds up no rebuild, drain or change of the code. */
+        /** A stripe whose blocks are lost blocks no rebuild, drain or change of the code. */
         REMNANTS_CONFORM,
         /** Background work leaves each device's headroom to hosts. */
         HEADROOM,

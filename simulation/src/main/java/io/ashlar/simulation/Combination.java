@@ -112,7 +112,7 @@ final class Combination {
     private Set<FaultKind> faults(Set<FaultKind> usual) {
         Set<FaultKind> kinds = EnumSet.copyOf(usual);
         if (random.chance(0.5)) {
-            // With fewer faults, more jobs and moves get to their end.
+            // With fewer faults, more jobs and moves finish.
             kinds.removeIf(kind -> kind != FaultKind.MOVE_OWNER && random.chance(0.7));
         }
         for (FaultKind kind : FaultKind.onRequest()) {

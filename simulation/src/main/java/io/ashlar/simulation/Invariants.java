@@ -175,7 +175,7 @@ final class Invariants implements SimDisk.Observer {
         lastEntries.keySet().removeIf(log -> log.device().equals(disk.id()));
     }
 
-    /** A disk has been put back to an earlier image. */
+    /** A disk has been restored from an earlier image. */
     void onRestored(SimDisk disk) {
         reloaded(disk);
         dropped.removeIf(log -> log.device().equals(disk.id()));

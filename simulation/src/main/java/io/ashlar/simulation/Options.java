@@ -119,7 +119,8 @@ public record Options(
      * @param recovers whether the cluster is recovered during the faults
      * @param encodes whether pools get erasure codes, which needs the control loop
      * @param hasSmallDisks whether disks have small and unequal capacities during the faults
-     * @param checksPromises whether health is taken at its word, and the run ends with disasters
+     * @param checksPromises whether the claims of health are verified, and the run ends with
+     *     disasters
      */
     public record Operation(
             int firstFormat,

@@ -53,7 +53,7 @@ public final class Simulation {
 
     private static void drive(SimulatedCluster cluster, Options options) {
         Convergence convergence = cluster.convergence();
-        // Draws of their own leave the rest of the run as it is without these checks.
+        // The checks use a separate random source, so they do not change the rest of the run.
         var random = new SimRandom(cluster.world().seed() ^ 0x5BE0CD19137E2179L);
         var truth = new TruthCheck(cluster, random);
         if (options.operation().checksPromises()) {

@@ -57,7 +57,7 @@ final class StripeInvariants {
     private final Set<Stored> named = new HashSet<>();
     private final Map<Integer, Set<DeviceId>> holders = new HashMap<>();
 
-    /** What disks had been given before they were put back, and the members that they were then. */
+    /** What disks had stored before they were restored, and their memberships at that time. */
     private final Map<DeviceId, Set<Stored>> putBack = new HashMap<>();
 
     private final Set<Member> stale = new HashSet<>();

@@ -19,7 +19,9 @@ final class LadderNode {
     static final int GROUPS = 64;
     static final int CHUNK_BLOCKS = Sizes.CHUNK_BYTES_DEFAULT / BLOCK_BYTES;
 
-    /** A frame is a type and an id. All but {@code STORED} go on with block, checksum and data. */
+    /**
+     * A frame is a type and an id. All but {@code STORED} continue with block, checksum and data.
+     */
     private static final int FORWARD = 0;
 
     private static final int REPLICATE = 1;

@@ -131,7 +131,7 @@ final class Figures {
         Of former = stores.get(store.id());
         var rows = new TreeMap<String, Measurement>(former == null ? Map.of() : former.rows());
         rows.put(row, measurement);
-        // Earlier rows that may not be published must not pass for those of a later run.
+        // Earlier rows that may not be published must not be mistaken for those of a later run.
         String cited =
                 former == null || Publishable.is(former.version()) ? version : former.version();
         stores.put(

@@ -221,7 +221,7 @@ final class LadderBenchmark implements Runnable {
         }
     }
 
-    /** In a round of its own, because reading the metrics takes CPU time, and allocates too. */
+    /** In a separate round, because reading the metrics takes CPU time, and allocates too. */
     private static double allocatedBytes(Initiator initiator, Subject subject, int depth) {
         long first = subject.heapTaken.getAsLong();
         long before = subject.heapTaken.getAsLong();

@@ -16,8 +16,8 @@ public interface PageFile extends AutoCloseable {
     void write(long page, ByteBuffer data) throws IOException;
 
     /**
-     * Like {@link #write}, but past the page cache where that is possible, so that the disk does
-     * not rewrite the neighbours in a larger cache page.
+     * Like {@link #write}, but bypasses the page cache where possible, so that the disk does not
+     * rewrite the neighbours in a larger cache page.
      *
      * @param data page-aligned
      */

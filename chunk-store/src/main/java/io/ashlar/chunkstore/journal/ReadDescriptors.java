@@ -65,7 +65,7 @@ record ReadDescriptors(int buffered, int direct) implements AutoCloseable {
         }
     }
 
-    /** Returns true also if the kernel does not tell. */
+    /** Also returns true if the kernel does not report it. */
     boolean mayBeCached(long offset, long bytes) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment range = arena.allocateFrom(JAVA_LONG, offset, bytes);

@@ -6,9 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A payload file whose first pages, the superblocks and the journal, are in a file of their own.
- */
+/** A payload file whose first pages, the superblocks and the journal, are in a separate file. */
 public final class SplitFile implements PageFile {
     private static final int COPY_PAGES = 256;
     private final PageFile journal;
@@ -16,7 +14,7 @@ public final class SplitFile implements PageFile {
     private final long journalPages;
 
     /**
-     * Takes over both files.
+     * Takes ownership of both files.
      *
      * @throws WireFormatException if the journal is not that of the store with this tag
      */

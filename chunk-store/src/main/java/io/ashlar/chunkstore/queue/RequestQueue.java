@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The disk is <em>shared</em> while several volumes write and one of them writes little at a
  * time. Commits are then bounded by the {@link CommitLimit}, and the writes of volumes with short
- * queues get a commit of their own between two large ones.
+ * queues get a separate commit between two large ones.
  *
  * <p>With the deadline policy, reads have priority. Writes are held while there are reads, which
  * reduces seeks and enlarges commits. Once the write deadline passes, writes get the disk, and

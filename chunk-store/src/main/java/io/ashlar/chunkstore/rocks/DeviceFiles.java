@@ -13,7 +13,7 @@ import java.util.List;
  * The page files of a device, open for commits.
  *
  * @param blocks the payload file
- * @param whole the same together with its journal, which may be on another disk
+ * @param whole the payload file together with its journal, which may be on another disk
  * @param pages the page map
  */
 record DeviceFiles(DiskFile blocks, PageFile whole, DiskFile pages) {

@@ -37,8 +37,8 @@ final class DiskClass {
     }
 
     /**
-     * Whether a block device is an NVMe disk or a part of one, or is built only of such, as with
-     * LVM or LUKS.
+     * Whether a block device is an NVMe disk or a part of one, or consists only of NVMe disks, as
+     * with LVM or LUKS.
      */
     static boolean isNvme(Path disk) throws IOException {
         return BlockDevices.disksOf(disk).stream()

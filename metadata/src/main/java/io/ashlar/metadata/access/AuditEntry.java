@@ -18,7 +18,7 @@ public record AuditEntry(
         String action,
         String detail,
         String token) {
-    /** Of its token; empty for none. */
+    /** The project of the request's token; empty for none. */
     public String project() {
         return Projects.projectOf(token);
     }

@@ -45,7 +45,7 @@ public record SsoSettings(
         scopes = List.copyOf(scopes);
     }
 
-    /** With only the settings of format version 3. */
+    /** Creates settings with only the fields of format version 3. */
     public SsoSettings(
             String issuer,
             String clientId,

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Volumes that are backed up together, as one series of a repository.
  *
- * @param volumes those that it names; see {@link #members}
+ * @param volumes the volumes that are listed by name; see {@link #members}
  * @param revision the log index of the last change
  */
 public record BackupPolicy(
@@ -55,7 +55,7 @@ public record BackupPolicy(
             long verifySeconds,
             BackupSelection selection)
             implements BackupPolicySettingsBuilder.With {
-        /** With only the settings of format version 2. */
+        /** Creates settings with only the fields of format version 2. */
         public Settings(
                 String repository,
                 long everySeconds,
@@ -93,7 +93,7 @@ public record BackupPolicy(
             return everySeconds == 0 ? DAY : everySeconds;
         }
 
-        /** Whether two times are in the same one of these periods. */
+        /** Whether two times fall in the same period. */
         public boolean isInOnePeriod(long millis, long otherMillis) {
             long at = atSeconds * 1000;
             long period = usualSeconds() * 1000;

@@ -26,7 +26,7 @@ public record BackupRepository(
      * @param usesCredentialChain whether each node finds credentials in its own environment
      * @param usesVirtualHost whether the bucket is a part of the endpoint's host name
      * @param objectLockSeconds how long S3 Object Lock keeps what a backup needs; 0 for no locks
-     * @param asOfMillis if not 0, the repository is only read, as it was at that time
+     * @param asOfMillis if not 0, the repository is read-only, as of that time
      */
     public record Options(
             boolean hasSessionToken,
@@ -37,7 +37,7 @@ public record BackupRepository(
         public static final Options NONE = new Options(false, false, false, 0, 0);
     }
 
-    /** With only the fields of format version 2. */
+    /** Creates a repository with only the fields of format version 2. */
     public BackupRepository(
             String name,
             String url,

@@ -85,7 +85,9 @@ public record BackupStatus(
             return new Ledger(retainedRuns, lostBackups, unreadable, isDeletionDenied, millis);
         }
 
-        /** Those within that many seconds of now; a wrong clock may have recorded later ones. */
+        /**
+         * The times within that many seconds of now; a wrong clock may have recorded later ones.
+         */
         public SortedSet<Long> extraWithin(long seconds, long nowMillis) {
             SortedSet<Long> recent = new TreeSet<>(extraMillis);
             recent.removeIf(millis -> Math.abs(nowMillis - millis) >= seconds * 1000);

@@ -184,7 +184,9 @@ public record FragmentInventory(
         return needsRound ? reported.withNewRound(groups) : reported;
     }
 
-    /** After a recovery the maps may be older than the fragments, regardless of the seals. */
+    /**
+     * After a recovery the stripe maps may be older than the fragments, regardless of the seals.
+     */
     public FragmentInventory recovered() {
         TreeMap<DeviceId, Holder> all = new TreeMap<>(holders);
         all.replaceAll((_, holder) -> holder.of(NO_PROCESS, false));

@@ -15,7 +15,7 @@ import java.util.function.BiPredicate;
 
 /**
  * How many fragments the worst stripe of a pool may lack, given the devices that are missing. It
- * never counts too few: any stripe may have a fragment in each {@link
+ * never underestimates: any stripe may have a fragment in each {@link
  * FragmentInventory.Holder#unit}.
  */
 public final class FragmentRedundancy {

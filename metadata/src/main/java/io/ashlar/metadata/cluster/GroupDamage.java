@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
  * The damage that a group's primary has found and could not repair (docs/protocol.md, "Recorded
  * damage"). Neighbouring ranges are joined to keep it small, so a range may include intact blocks.
  *
- * @param isPartial whether more volumes are affected than it has room for
- * @param maps the lost stripe maps that are not replaced yet, as far as it has room
+ * @param isPartial whether more volumes are affected than the record can list
+ * @param maps the lost stripe maps that are not replaced yet, up to a limit
  */
 public record GroupDamage(List<Range> ranges, boolean isPartial, List<MapLoss> maps) {
     public static final GroupDamage NONE = new GroupDamage(List.of(), false, List.of());

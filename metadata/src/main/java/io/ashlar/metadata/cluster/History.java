@@ -34,7 +34,7 @@ public record History(
     /**
      * Begins a segment.
      *
-     * @param hash of its first command, with something random in it
+     * @param hash of its first command, which includes a random value
      */
     public History beginning(long term, long index, long hash) {
         long before = segments.isEmpty() ? 0 : segments.getLast().id();

@@ -216,7 +216,7 @@ public record NodeRecord(
             classes = Collections.unmodifiableSortedMap(new TreeMap<>(classes));
         }
 
-        /** Those of format version 1. */
+        /** Creates the settings of format version 1. */
         public Settings(int weight, String failureDomain, Optional<NodeId> heir) {
             this(weight, failureDomain, heir, new TreeSet<>(), "", new TreeMap<>());
         }

@@ -17,7 +17,7 @@ public record NodeTraits(boolean isWitness, String site, SortedMap<DeviceId, Dev
     /** The first format version that has them. */
     public static final int FORMAT_VERSION = 3;
 
-    /** Of a node that has reported none. */
+    /** The traits of a node that has reported none. */
     public static final NodeTraits NONE = new NodeTraits(false, "", Collections.emptySortedMap());
 
     public NodeTraits {

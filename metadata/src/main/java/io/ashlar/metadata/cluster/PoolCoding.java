@@ -79,7 +79,7 @@ public record PoolCoding(
         return code.isPresent() && layout.openDomains() >= code.get().width();
     }
 
-    /** The same, with a balance due. */
+    /** Returns a copy with a rebalance pending. */
     public PoolCoding unbalanced() {
         return withIsBalancing(false);
     }
@@ -140,7 +140,7 @@ public record PoolCoding(
     }
 
     /**
-     * Stands in for {@link FragmentInventory.Holder#unit} where the inventory lacks a holder. If
+     * Substitutes for {@link FragmentInventory.Holder#unit} where the inventory lacks a holder. If
      * the layout has fewer failure domains than the code needs, stripes have several fragments in
      * one.
      */

@@ -52,7 +52,7 @@ public record PoolDamage(SortedMap<Integer, GroupDamage> groups) {
         return groups.values().stream().anyMatch(GroupDamage::isPartial);
     }
 
-    /** The most fragments that data which is not lost lacks on working devices. */
+    /** The most fragments that any readable stripe is missing on working devices. */
     public int damagedFragments() {
         return groups.values().stream()
                 .flatMap(damage -> damage.ranges().stream())

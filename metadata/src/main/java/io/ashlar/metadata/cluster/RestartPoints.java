@@ -6,7 +6,8 @@ import java.util.OptionalLong;
 
 /**
  * Where a group's log ended when a restarted member became primary (docs/protocol.md, "Kept
- * replicas"). A replica that has committed more proves that this member's disk went back in time.
+ * replicas"). A replica that has committed more proves that this member's disk was restored from an
+ * earlier image.
  *
  * @param sinceEpoch entries before it may have been lost legitimately, by a recovery or as cached
  *     writes

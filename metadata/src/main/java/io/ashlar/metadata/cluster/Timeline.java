@@ -4,8 +4,8 @@ import java.util.List;
 
 /**
  * Identifies the committed commands of the Raft log up to an index (docs/protocol.md, "Diverged
- * histories"). Raft's terms and indexes cannot: a voter that has gone back in time lets another
- * leader use them again.
+ * histories"). Raft's terms and indexes cannot: a voter that was restored from an earlier image
+ * lets another leader reuse them.
  *
  * @param segments the newest ones, oldest first; none before format version 4
  * @param index of the last command

@@ -18,7 +18,7 @@ public record LeaderContact(
         this(isLeader, silenceNanos, canConnect, Optional.empty());
     }
 
-    /** Of an engine that cannot tell, as while it restarts. It shows no problem. */
+    /** The value of an engine that cannot tell, as during a restart. It reports no problem. */
     public static final LeaderContact UNKNOWN = new LeaderContact(false, 0, true);
 
     public static final LeaderContact NO_LEADER = new LeaderContact(false, Long.MAX_VALUE, true);

@@ -10,7 +10,7 @@ public interface ReplicatedStateMachine {
     /**
      * Called at the leader, by any thread, before an entry enters the log.
      *
-     * @throws io.ashlar.common.data.WireFormatException to keep it out
+     * @throws io.ashlar.common.data.WireFormatException to reject it
      */
     void check(ByteBuffer entry);
 

@@ -39,7 +39,9 @@ public final class TimerChoice {
     /** With {@code auto}, the first wait. It doubles whenever a delay ends the fast timers. */
     public static final long WAIT_NANOS_MIN = Duration.ofMinutes(10).toNanos();
 
-    /** The longest wait. After as long without a long delay, the wait is the first again. */
+    /**
+     * The longest wait. After as long without a long delay, the wait returns to its initial value.
+     */
     private static final long WAIT_NANOS_MAX = Duration.ofDays(1).toNanos();
 
     /**
@@ -51,7 +53,7 @@ public final class TimerChoice {
 
     private final Clock clock;
 
-    /** When each peer that is not ready last said so. */
+    /** When each peer last reported that it is not ready. */
     private final Map<NodeId, Long> unreadyNanos = new HashMap<>();
 
     private FailoverMode mode = FailoverMode.STANDARD;
@@ -101,7 +103,7 @@ public final class TimerChoice {
         }
     }
 
-    /** Records what a peer's heartbeat said. */
+    /** Records the contents of a peer's heartbeat. */
     public synchronized void onPeer(NodeId peer, boolean isReady) {
         if (isReady) {
             unreadyNanos.remove(peer);

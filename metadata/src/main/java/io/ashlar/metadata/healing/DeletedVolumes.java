@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * Completes deferred deletions (docs/protocol.md, "Deferred deletion"): purges a deleted volume
  * when nothing depends on it, and flattens a clone that has many deleted ancestors, or one that
- * weighs on a project's quota.
+ * counts heavily against a project's quota.
  */
 final class DeletedVolumes {
     /** A flatten copies all inherited data, so it starts only well on the way to the limit. */

@@ -75,7 +75,7 @@ final class FragmentPlans {
                 .sum();
     }
 
-    /** The groups whose fragments have yet to be balanced. */
+    /** The groups whose fragments are not balanced yet. */
     long unbalancedGroups() {
         return state.pools().values().stream()
                 .filter(pool -> pool.coding().canEncode())

@@ -259,7 +259,7 @@ public final class Votes {
         return best.equals(voters) ? new Step.Keep() : new Step.Change(best);
     }
 
-    /** The better spread voters first. */
+    /** Orders sets of voters by their spread, the best first. */
     private static Comparator<List<Voter>> order(ControlState state) {
         return Comparator.comparingInt((List<Voter> voters) -> crowding(state, voters))
                 .thenComparingInt(voters -> -domains(state, voters).size());

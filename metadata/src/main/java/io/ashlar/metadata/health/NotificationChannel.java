@@ -9,9 +9,9 @@ import java.util.List;
  * @param summary describes the destination without its secrets
  * @param changedMillis when its settings were last changed, since 1970; a key rotation leaves it
  * @param settings encrypted as a whole, because a webhook's URL is a secret too
- * @param announced the conditions that it was told of and has not seen resolved; those of one
- *     message have the same beginning. From format version 4 on also those that it is yet to be
- *     told of, which have no beginning, and those that were resolved recently
+ * @param announced the conditions that were sent to it and not yet reported as resolved; those of
+ *     one message have the same beginning. From format version 4 on also those that are still to be
+ *     sent, which have no beginning, and those that were resolved recently
  * @param error why the last message could not be delivered; empty if it was
  */
 public record NotificationChannel(

@@ -14,7 +14,7 @@ import java.util.SortedMap;
  * All locks, and the clock that ends them.
  *
  * @param clockMillis time that Raft leaders have measured with their monotonic clocks, while
- *     something waited for it. No date and no request moves it
+ *     something waited for it. Neither the wall clock nor a request changes it
  * @param snapshots the locked ones, by volume and layer
  * @param trash volumes that may not be purged yet
  * @param pending oldest first
@@ -76,7 +76,7 @@ public record LockBook(
         return deadline.clockMillis() <= clockMillis;
     }
 
-    /** Whether an administrator's token is to be unable to destroy something. */
+    /** Whether anything is protected against an administrator's token. */
     public boolean isInForce() {
         return !snapshots.isEmpty() || settings.isClusterLocked();
     }

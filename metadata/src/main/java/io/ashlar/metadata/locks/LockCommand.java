@@ -53,7 +53,7 @@ public sealed interface LockCommand extends Command.Version3 {
             implements LockCommand {}
 
     /**
-     * Ends the locks, and applies the changes, whose time has come. Only the control loop submits
+     * Ends the expired locks, and applies the changes that are due. Only the control loop submits
      * it.
      */
     record AdvanceLockClock(long expectedMillis, long elapsedMillis) implements LockCommand {}

@@ -110,13 +110,13 @@ public sealed interface MirrorChange {
     record Stall(UUID stream) implements Version3 {}
 
     /**
-     * Deletes the source's pending points that the destination has passed over.
+     * Deletes the source's pending points that the destination has skipped.
      *
      * @param receiving the point whose transfer it has begun
      */
     record Supersede(UUID receiving) implements Version3 {}
 
-    /** Records what the worker has seen. */
+    /** Records the worker's observations. */
     record Observe(MirrorObservations observed) implements Version3 {}
 
     /** Sets whether users' snapshots are mirrored. */
@@ -135,6 +135,6 @@ public sealed interface MirrorChange {
     /** Sets the pool of a destination's future copies to that of its present ones. */
     record SetPool(String pool) implements Version3 {}
 
-    /** Clears the mismatch of a source that was promoted in spite of it. */
+    /** Clears the mismatch of a source that was promoted despite it. */
     record Accept() implements Version3 {}
 }

@@ -22,7 +22,7 @@ public record MirrorPoint(
     /** A snapshot is deleted with its point only if its name still starts like this. */
     public static final String PREFIX = "mirror-";
 
-    /** Of the snapshots in which a resync keeps the former contents. */
+    /** Names the snapshots in which a resync keeps the former contents. */
     public static final String RESYNC_PREFIX = "before-resync-";
 
     public MirrorPoint {

@@ -18,7 +18,7 @@ public record MirrorSnapshot(
 
     /**
      * Identifies its contents between the clusters. The id alone does not, because a cluster that
-     * is put back to older disks assigns the same ids again.
+     * is restored from older disks reuses ids.
      */
     public UUID reference() {
         return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits() ^ millis);

@@ -8,7 +8,7 @@ import java.util.Optional;
 public enum FailoverMode {
     /** The fast timers once delays have been short for a long time. */
     AUTO,
-    /** The fast timers, except just after a delay that they would take for a failure. */
+    /** The fast timers, except just after a delay that they would mistake for a failure. */
     FAST,
     /** Always the standard timers. */
     STANDARD;

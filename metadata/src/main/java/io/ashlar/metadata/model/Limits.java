@@ -39,7 +39,7 @@ public final class Limits {
     public static final int SNAPSHOTS_MAX = 65_536;
 
     /**
-     * The snapshots that only locking schedules may take, in the cluster and beyond a project's
+     * The snapshots that are reserved for locking schedules, in the cluster and beyond a project's
      * share.
      */
     public static final int LOCKING_SCHEDULES_RESERVE = SNAPSHOTS_MAX / 16;

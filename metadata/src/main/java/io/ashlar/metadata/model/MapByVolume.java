@@ -21,7 +21,7 @@ public final class MapByVolume<K extends Comparable<? super K>, V>
     private final @Nullable Candidates<K> candidates;
     private volatile @Nullable Index<VolumeId, K> index;
 
-    /** What a part of a larger map has instead of an index. */
+    /** Replaces the index in a view of a larger map. */
     private record Candidates<K>(Function<VolumeId, Set<K>> ofWhole, SortedSet<K> updated) {}
 
     private MapByVolume(
@@ -46,7 +46,7 @@ public final class MapByVolume<K extends Comparable<? super K>, V>
     }
 
     /**
-     * The same map without an index of its own.
+     * The same map without a separate index.
      *
      * @param keys gives at least the keys that refer to a volume
      */

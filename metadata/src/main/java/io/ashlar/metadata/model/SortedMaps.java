@@ -39,7 +39,7 @@ public final class SortedMaps {
                 : TreePMap.<K, V>fromSortedMap(map).minus(key);
     }
 
-    /** A bound of the size that takes no scan, also in a project's view. */
+    /** A bound of the size that needs no scan, also in a project's view. */
     public static int sizeAtMost(Map<?, ?> map) {
         return map instanceof LazyMap<?, ?> lazy ? lazy.sizeAtMost() : map.size();
     }

@@ -3,7 +3,7 @@ package io.ashlar.metadata.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A volume's claim on the disks of its pool, while their latency is above the pool's target.
+ * A volume's share of the disks of its pool, while their latency is above the pool's target.
  *
  * @param weight relative to the other volumes
  * @param reservedIops a rate that is never throttled for other volumes; 0 for none

@@ -1,4 +1,4 @@
-/** What the state and the commands of all features are made of. */
+/** The value types that the state and the commands of all features share. */
 @NullMarked
 package io.ashlar.metadata.model;
 

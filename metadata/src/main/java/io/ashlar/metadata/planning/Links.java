@@ -60,7 +60,7 @@ public final class Links {
         this(lost, recovered, Sides.NONE);
     }
 
-    /** Likewise, where a witness's links move no roles, and the losing side yields first. */
+    /** As above, but a witness's links move no roles, and the losing side yields first. */
     public Links(Collection<Link> lost, Collection<Link> recovered, Sides sides) {
         this(lost, recovered, List.of(), Set.of(), sides);
     }

@@ -46,7 +46,7 @@ public final class Planner {
         return place(pgCount, replicas, PoolLayout.ANY, nodes);
     }
 
-    /** Likewise, within a layout. */
+    /** As above, within a layout. */
     public static List<Placement> place(
             int pgCount, int replicas, PoolLayout layout, Collection<NodeRecord> nodes) {
         Check.argument(pgCount > 0 && replicas > 0, "%s groups, %s replicas", pgCount, replicas);

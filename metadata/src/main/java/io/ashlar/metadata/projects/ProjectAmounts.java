@@ -19,12 +19,12 @@ public record ProjectAmounts(
 
     public static final ProjectAmounts ZERO = new ProjectAmounts(0, 0, 0, 0, 0, 0);
 
-    /** With only the quotas of format version 2. */
+    /** Creates amounts with only the quotas of format version 2. */
     public ProjectAmounts(long bytes, long volumes, long snapshots, long hosts) {
         this(bytes, volumes, snapshots, hosts, UNLIMITED, UNLIMITED);
     }
 
-    /** Of a command that sets these quotas. */
+    /** The format version that a command needs to set these quotas. */
     int formatVersion() {
         return snapshotBytes == UNLIMITED && lockSeconds == UNLIMITED ? 2 : 4;
     }

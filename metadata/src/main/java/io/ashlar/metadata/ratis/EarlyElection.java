@@ -55,7 +55,7 @@ final class EarlyElection {
     /** Null while it is not this follower's turn. */
     private volatile @Nullable Round round;
 
-    /** Since when the heartbeats say that the leader has failed. */
+    /** Since when the heartbeats have shown the leader as failed. */
     private @Nullable Timestamp failedSince;
 
     /** The pre-votes for one term and log. */

@@ -94,7 +94,7 @@ final class RatisRun implements AutoCloseable {
      *     nothing
      * @param addresses the Raft address of a node, for peers that ask
      * @param staleLog gets the commit indexes that leaders send
-     * @param silent what the heartbeats say
+     * @param silent the peers that have stopped answering heartbeats
      * @param beforeStart called when the log has been opened, before this node takes part
      * @param ends not called once {@link #close} has been called
      */

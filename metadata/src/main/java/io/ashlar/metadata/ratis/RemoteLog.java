@@ -83,7 +83,7 @@ public final class RemoteLog {
         return info.getRoleInfoProto().getRole() == RaftPeerRole.LEADER;
     }
 
-    /** The highest commit index that any of these nodes has heard of this one; 0 if none has. */
+    /** The highest commit index that this node has reported to any of these nodes; 0 for none. */
     public long commitIndexKnownTo(Collection<Voter> peers) {
         List<CompletableFuture<Optional<GroupInfoReply>>> calls =
                 peers.stream()
@@ -122,7 +122,7 @@ public final class RemoteLog {
      *
      * @return the voters that remain, the leader first
      * @throws IOException if the outcome is unknown; it can be retried
-     * @throws io.ashlar.metadata.engine.EngineException if this node runs elsewhere
+     * @throws io.ashlar.metadata.engine.EngineException if this node is running elsewhere
      */
     public List<Voter> withdraw(Voter leader) throws IOException {
         refuseDuplicate(List.of(leader));

@@ -49,7 +49,7 @@ record ReplicaChoice(List<Found> members, Position position, boolean isInSync) {
             PgConfig group, List<Found> found, List<NodeRecord> nodes, Recovery former) {
         List<Found> kept = found.stream().filter(each -> each.isKeptIn(group)).toList();
         if (!kept.isEmpty()) {
-            // Two histories cannot be merged. The operator has chosen one by surveying these.
+            // Two histories cannot be merged. The operator has chosen one by surveying its nodes.
             ReplicaChoice own = of(group, kept, nodes);
             return new ReplicaChoice(own.members, own.position, false);
         }

@@ -94,7 +94,7 @@ public final class ControlReplica {
     public void load(byte[] snapshot) {
         Snapshot loaded = SnapshotCodec.read(Unpooled.wrappedBuffer(snapshot));
         checkSupported(loaded.state());
-        // Here, so that no event loop has to at its first query.
+        // Done here, so that no event loop has to do it at its first query.
         loaded.state().volumeTable().buildIndexes();
         state = loaded.state();
         sessions = new Sessions(loaded.sessions());

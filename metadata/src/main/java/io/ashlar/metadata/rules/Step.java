@@ -64,7 +64,8 @@ public record Step(ControlState state, long index, boolean checksQuotas, Machine
     }
 
     /**
-     * From format version 3 on it keeps surrogate pairs whole, since half of one has no encoding.
+     * From format version 3 on it keeps surrogate pairs whole, since an unpaired surrogate cannot
+     * be encoded.
      */
     private String truncated(String message) {
         if (message.length() <= MESSAGE_MAX) {

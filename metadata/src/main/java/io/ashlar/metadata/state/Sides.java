@@ -101,7 +101,7 @@ public record Sides(
         return new Loss(unwritable, missing, stopsOthers);
     }
 
-    /** The same sides, of which the other wins. */
+    /** The same sides, with winner and loser swapped. */
     public Sides reversed() {
         return new Sides(losers, winners, witnesses);
     }

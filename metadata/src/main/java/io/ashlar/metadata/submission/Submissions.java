@@ -230,7 +230,7 @@ public final class Submissions implements AutoCloseable {
                                 pending.command);
                 bytes += EntryCodec.bytesOf(envelope);
                 if (bytes > EntryCodec.ENTRY_BYTES_MAX / 2 && !envelopes.isEmpty()) {
-                    // It is known to fit in an entry only by itself.
+                    // It is only known to fit in an entry that has no other command.
                     toPropose.addFirst(pending);
                     break;
                 }

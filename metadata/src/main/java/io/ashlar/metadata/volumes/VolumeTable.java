@@ -116,7 +116,7 @@ public final class VolumeTable extends ForwardingSortedMap<VolumeId, VolumeRecor
     }
 
     /**
-     * The volumes that may differ from those of an earlier table. It takes a scan only if that is
+     * The volumes that may differ from those of an earlier table. It needs a scan only if that is
      * not a recent predecessor of this one.
      */
     public SortedSet<VolumeId> changedSince(VolumeTable earlier) {

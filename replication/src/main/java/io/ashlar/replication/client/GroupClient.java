@@ -51,7 +51,7 @@ final class GroupClient implements BlockGroups {
         /** For a read at a secondary, the timer's ticks that it may still take; else 0. */
         int secondaryTicks;
 
-        /** Of the newest attempt of a read. */
+        /** Belongs to the newest attempt of a read. */
         LateReads.@Nullable Watch watch;
 
         volatile boolean cancelled;

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Repeats reads that are late at another member (docs/protocol.md, "Late reads"). Time is counted
- * in ticks of one timer, which runs only while reads are outstanding. Confined to one shard.
+ * Retries late reads at another member (docs/protocol.md, "Late reads"). Time is counted in ticks
+ * of one timer, which runs only while reads are outstanding. Confined to one shard.
  */
 final class LateReads {
     private static final long TICK_NANOS = 10_000_000L;
@@ -34,7 +34,7 @@ final class LateReads {
     /** Each of two members is asked twice: the first request makes it obtain a read lease. */
     private static final int ASKS_MAX = 4;
 
-    /** In the long run, one of this many reads may be repeated. */
+    /** On average, at most one in this many reads is retried. */
     private static final int READS_PER_REPEAT = 20;
 
     /** Allows for the reads that are in flight when a replica stalls. */
@@ -152,8 +152,8 @@ final class LateReads {
     }
 
     /**
-     * Those in this site come first. All owners of a site choose alike, so one read lease serves
-     * all.
+     * Those in this site come first. All owners of a site make the same choice, so one read lease
+     * serves all.
      */
     private List<NodeId> others(PgConfig config, NodeId asked) {
         ControlState state = view.get();

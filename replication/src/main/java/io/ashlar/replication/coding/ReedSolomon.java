@@ -66,8 +66,8 @@ public final class ReedSolomon {
     }
 
     /**
-     * Returns all fragments of a stripe. It proves the parity by decoding as many data fragments as
-     * that can replace, and comparing them with the checksums that came with the data.
+     * Returns all fragments of a stripe. It verifies the parity by decoding as many data fragments
+     * as that can replace, and comparing them with the checksums that came with the data.
      */
     public List<Blocks> encode(List<Blocks> data) {
         TreeMap<Integer, Blocks> all = new TreeMap<>();

@@ -62,7 +62,7 @@ public record Stripe(
         return fragments.stream().allMatch(Fragment::isMissing);
     }
 
-    /** The metadata stored with a fragment: its stripe, without the other fragments' places. */
+    /** The metadata stored with a fragment: its stripe, without the other fragments' locations. */
     public Stripe describing(int index, Fragment stored) {
         return new Stripe(
                         code,
@@ -77,7 +77,10 @@ public record Stripe(
         return code.equals(other.code) && Arrays.equals(checksums, other.checksums);
     }
 
-    /** Takes another stripe's places for the fragments that are not where this one says. */
+    /**
+     * Copies from another stripe the locations of the fragments that are not at their recorded
+     * ones.
+     */
     public Stripe completedBy(Stripe other, Predicate<Fragment> isAbsent) {
         Stripe completed = this;
         for (int i = 0; i < fragments.size() && hasContentsOf(other); i++) {

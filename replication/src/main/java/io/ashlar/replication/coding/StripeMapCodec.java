@@ -57,15 +57,16 @@ public final class StripeMapCodec {
         return Blocks.checksummed(payload);
     }
 
-    /**
-     * The most blocks that a map can take once any of its blocks have died, and split its extents.
-     */
+    /** The most blocks that a map can take once dead blocks have split its extents. */
     public static int blocksMax(StripeMap map) {
         long extents = map.stripes().stream().mapToLong(stripe -> stripe.liveBlocks() / 2).sum();
         return encode(map).count() + (int) Math.ceilDiv(extents * EXTENT_BYTES, Sizes.BLOCK_BYTES);
     }
 
-    /** A map is written by one entry, and lies within its chunk, also once its blocks have died. */
+    /**
+     * A map is written by one entry, and lies within its chunk, even after dead blocks have split
+     * its extents.
+     */
     public static boolean fits(StripeMap map, int chunkBlocks) {
         return blocksMax(map) <= Math.min(chunkBlocks, Fragment.BLOCKS_MAX);
     }

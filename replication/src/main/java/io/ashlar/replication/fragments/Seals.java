@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class Seals {
     private static final Logger LOG = LoggerFactory.getLogger(Seals.class);
 
-    /** Volume ids are assigned upwards, so this chunk is of no volume. */
+    /** Volume ids are assigned upwards, so this chunk belongs to no volume. */
     public static final ChunkId CHUNK =
             new ChunkId(new VolumeId(Long.MAX_VALUE), ChunkId.FIRST_LAYER + 1, 0);
 
@@ -57,7 +57,7 @@ public final class Seals {
     private final Function<DeviceId, Optional<SplitDevice>> devices;
     private final Shard shard;
 
-    /** The pools whose report is under way. */
+    /** The pools whose report is in progress. */
     private final Set<Integer> reporting = new HashSet<>();
 
     private volatile boolean isSealed;
@@ -75,7 +75,7 @@ public final class Seals {
 
     /**
      * Whether a device may acknowledge a fragment. Until this process is reported, the seal of its
-     * predecessor would be taken to cover that. Thread-safe.
+     * predecessor would appear to cover that fragment. Thread-safe.
      */
     public boolean acceptsPuts(int poolId, DeviceId device) {
         ControlState view = metadata.state();

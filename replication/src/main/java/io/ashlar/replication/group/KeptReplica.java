@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Protects a replica with committed entries that its group's history lacks, because a primary's
- * disk went back in time (docs/protocol.md, "Kept replicas"). Confined to the group's shard.
+ * disk was restored from an earlier image (docs/protocol.md, "Kept replicas"). Confined to the
+ * group's shard.
  */
 final class KeptReplica {
     private static final long STORE_COMMIT_NANOS = 1_000_000_000L;

@@ -74,7 +74,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 public final class PlacementGroup {
-    /** For how many grace periods a restarted member leaves the group to one that kept running. */
+    /** For how many grace periods a restarted member defers to a member that kept running. */
     private static final int RUNNING_MEMBER_GRACES = 15;
 
     private static final Logger LOG = LoggerFactory.getLogger(PlacementGroup.class);
@@ -820,7 +820,9 @@ public final class PlacementGroup {
         return messageEpoch >= since || !environment.rules().has(Rule.EPOCH_CHECK);
     }
 
-    /** The view will show the term's restart point, and the outcome of this process's own bid. */
+    /**
+     * The view will show the term's restart point, and the outcome of this process's own proposal.
+     */
     private boolean defers(GroupMessage.ReconcileRequest request) {
         return (kept.isAsLoaded()
                         && kept.awaitsView(config, request.primaryEpoch(), request.committed()))

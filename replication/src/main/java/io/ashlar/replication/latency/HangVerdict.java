@@ -27,15 +27,15 @@ final class HangVerdict {
     private long relapseNanos;
 
     /**
-     * @param reportedNanos for how long the device has made no progress, by its own account
+     * @param reportedNanos for how long the device has made no progress, as it reports
      * @param stepNanos for how long this process has run since the last call, so that its pauses do
      *     not count
      */
     void advance(DeviceClass kind, long reportedNanos, long stepNanos) {
         limitNanos = kind == DeviceClass.HDD ? HDD_LIMIT_NANOS : FLASH_LIMIT_NANOS;
         stalledNanos = Math.min(reportedNanos, stalledNanos + stepNanos);
-        // Disks that stalled together recover one by one. The last must not be taken for the only
-        // one.
+        // Disks that stalled together recover one by one. The last must not be mistaken for the
+        // only stalled one.
         lingerNanos =
                 stalledNanos >= limitNanos / 2
                         ? limitNanos / 2

@@ -20,8 +20,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The slow components and hung devices, and what follows for placement groups (docs/protocol.md,
- * "Slow components"). Safety does not depend on it.
+ * The slow components and hung devices, and the consequences for placement groups
+ * (docs/protocol.md, "Slow components"). Safety does not depend on it.
  *
  * @param overdue this node's devices that have been slow for the away time
  */
@@ -62,7 +62,7 @@ public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue, De
     }
 
     /**
-     * Returns the slow secondaries that the group can do without.
+     * Returns the slow secondaries that the group does not need.
      *
      * @param isLeaving whether a process is shutting down, and so does not count for the minimum
      */
@@ -82,7 +82,7 @@ public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue, De
     }
 
     /**
-     * Whether a target must not join: its device hangs; or it is slow or has hung lately, and the
+     * Whether a target must not join: its device hangs; or it is slow or has hung recently, and the
      * group has its minimum without it.
      */
     public boolean excludes(

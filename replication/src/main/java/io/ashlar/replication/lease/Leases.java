@@ -39,7 +39,7 @@ public final class Leases {
         final ArrayDeque<Answer> answers = new ArrayDeque<>();
         int freePercent = 100;
 
-        /** Those of its devices that are not writable; empty if it has not said which. */
+        /** Those of its devices that are not writable; empty if it has not reported which. */
         List<DeviceId> fullDevices = List.of();
 
         /** Its devices without headroom, as of its last reply, and as announced for its next. */
@@ -157,7 +157,7 @@ public final class Leases {
             peer.fullDevices = List.of();
         }
         long fromNanos = rules.has(Rule.LEASE_FROM_SENT) ? answer.sentNanos() : clock.nanos();
-        // A reply does not say what was requested. To assume the short lease is always safe.
+        // A reply does not state which lease was requested. Assuming the short one is always safe.
         boolean mayBeShort =
                 requestedShortNanos != NEVER && answer.sentNanos() - requestedShortNanos <= 0;
         FailoverTimers granted = mayBeShort ? FailoverTimers.FAST : FailoverTimers.STANDARD;
@@ -269,7 +269,7 @@ public final class Leases {
                 || (!peer.fullDevices.isEmpty() && peer.fullDevices.stream().noneMatch(matters));
     }
 
-    /** Whether the process's last heartbeat said that it is isolated. */
+    /** Whether the process's last heartbeat reported that it is isolated. */
     public synchronized boolean isIsolated(ProcessId member) {
         Peer peer = peers.get(member);
         return peer != null && peer.isolated;

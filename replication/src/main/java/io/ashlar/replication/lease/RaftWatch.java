@@ -44,7 +44,7 @@ public final class RaftWatch {
     private long polledNanos;
     private long contactNanos;
 
-    /** When this node last had evidence that the fault is its own. */
+    /** When this node last had evidence that the fault is local. */
     private long evidenceNanos;
 
     private boolean hasContact = true;
@@ -158,7 +158,7 @@ public final class RaftWatch {
      * Records that a node misses the leader.
      *
      * @param canConnect false if that is because it cannot connect. Only such nodes show that this
-     *     leader is unreachable: a node may also be late or deaf
+     *     leader is unreachable: a node may also be slow, or unable to receive
      * @return whether to answer. If a majority misses this leader, the fault is not theirs
      */
     public synchronized boolean onLeaderWanted(NodeId from, boolean canConnect) {

@@ -170,7 +170,7 @@ public final class StoredReplicas {
         }
     }
 
-    /** A replica that a group still counts on stays as it is. */
+    /** A replica that a group still depends on is left unchanged. */
     private boolean isNewer(Survey.Replica replica, ControlState state, boolean hasDiverged) {
         List<PgConfig> groups =
                 StoredSplits.splitReplicas(List.of(replica), state).stream()

@@ -54,7 +54,7 @@ public final class SplitDevice implements ChunkDevice {
         this.deletions = new ReplicaDeletion(device, layouts);
     }
 
-    /** The ids under which the device may have fragments, which are no groups. */
+    /** The ids under which the device may have fragments, which are not groups. */
     public List<PgId> fragmentHomes() {
         return List.copyOf(layouts.fragmentHomes);
     }

@@ -54,7 +54,10 @@ final class SendQueue {
         OVERFLOW
     }
 
-    /** A moment, which is past once all frames that were queued then have been written. */
+    /**
+     * A position in the queue. It has passed once all frames that were queued before it are
+     * written.
+     */
     private static class Mark {
         /** The value of {@link #written} then; unknown while such a frame waits for its turn. */
         long position = Long.MAX_VALUE;

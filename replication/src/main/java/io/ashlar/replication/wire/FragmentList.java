@@ -46,7 +46,7 @@ public record FragmentList(SortedMap<Long, Integer> descriptions) {
         return Blocks.checksummed(Payload.of(out.array()));
     }
 
-    /** Empty if the blocks are corrupt, or are no list. */
+    /** Empty if the blocks are corrupt, or are not a list. */
     public static Optional<FragmentList> decode(Blocks blocks) {
         ByteBuffer in = ByteBuffer.wrap(blocks.data().toByteArray());
         int count = blocks.count() == 0 || blocks.firstMismatch() >= 0 ? -1 : in.getInt();

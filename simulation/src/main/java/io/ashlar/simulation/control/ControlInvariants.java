@@ -85,7 +85,7 @@ final class ControlInvariants {
         history.check(MIRROR, "the copy of point " + id, copies, writesBefore(id.toString()));
     }
 
-    /** Counts for itself, and only what a tenant can list. */
+    /** Counts independently, and only what a tenant can list. */
     private static void checkQuotas(ControlState state) {
         List<VolumeRecord> own =
                 state.volumes().values().stream()

@@ -395,7 +395,7 @@ public final class LockRun {
         }
     }
 
-    /** What the thief has queued must not undo what the owner sets afterwards. */
+    /** What the attacker has queued must not undo what the owner sets afterwards. */
     private void strengthenAndWait() {
         int keep = 100;
         ControlState before = home.state();

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>The JDK has no public API for this, so the JVM needs {@code --add-opens
  * java.base/java.lang=ALL-UNNAMED}. Code must not block while it holds a monitor that another
- * thread wants, since the JDK would resume that thread from a thread of its own.
+ * thread wants, since the JDK would resume that thread from one of its own threads.
  */
 final class SimScheduler implements Scheduler {
     private static final long RESUME_NANOS_MAX = 50 * SimWorld.MICRO;

@@ -35,7 +35,7 @@ public interface Testbed extends FaultTarget {
     /** Stops a node's process after it has sealed its devices. */
     void stopGracefully(NodeId node);
 
-    /** Kills a node's process, and puts its disks back to earlier images. */
+    /** Kills a node's process, and restores its disks from earlier images. */
     void putBack(NodeId node, Map<SimDisk, SimDisk.Image> images);
 
     /** The stripe maps of a replica. */

@@ -27,7 +27,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Takes health and {@code ok-to-stop} at their word: the invariant "truth" of docs/protocol.md. */
+/**
+ * Verifies the claims of health and {@code ok-to-stop}: the invariant "truth" of docs/protocol.md.
+ */
 public final class TruthCheck {
     private static final long SAMPLE_NANOS_MAX = SimWorld.SECOND;
     private static final long NAMING_NANOS = 30 * SimWorld.SECOND;
@@ -39,9 +41,9 @@ public final class TruthCheck {
                     HealthCode.GROUPS_UNAVAILABLE);
 
     /**
-     * Nodes whose loss the cluster has said it survives.
+     * Nodes whose loss the cluster claims to survive.
      *
-     * @param pool the pool that it was said of; null for all
+     * @param pool the pool that the claim is about; null for all
      */
     private record Promise(Set<NodeId> nodes, @Nullable Pool pool, HealthProbe health) {
         boolean covers(int id) {
@@ -196,7 +198,7 @@ public final class TruthCheck {
      * have been scrubbed.
      */
     public void stopAndRead(Contents contents) {
-        // A pool's promise is about its data. To read that takes a Raft majority too.
+        // A pool's promise is about its data. Reading it also needs a Raft majority.
         List<Promise> promises =
                 promises().stream()
                         .filter(promise ->

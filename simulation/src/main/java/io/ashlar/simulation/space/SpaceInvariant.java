@@ -28,8 +28,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Background work takes no disk to where hosts' writes are refused (docs/protocol.md, "Headroom").
- * Each write is judged when it is submitted, so that hosts' later writes are not blamed on it.
+ * Background work never fills a disk so far that hosts' writes are refused (docs/protocol.md,
+ * "Headroom"). Each write is checked when it is submitted, so that hosts' later writes are not
+ * attributed to it.
  */
 public final class SpaceInvariant {
     /** A primary with a lease has heard of a member's space within this time. */

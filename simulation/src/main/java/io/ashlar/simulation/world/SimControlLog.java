@@ -202,7 +202,7 @@ public final class SimControlLog {
         return logEnds.getOrDefault(node, newestPosition());
     }
 
-    /** Puts a stopped node's copy of the log back to an earlier {@link #logEnd}. */
+    /** Resets a stopped node's copy of the log to an earlier {@link #logEnd}. */
     public void restore(NodeId node, int position) {
         hasRestoredVoter = true;
         logEnds.put(node, position);
@@ -323,7 +323,7 @@ public final class SimControlLog {
         }
     }
 
-    /** Loses the commands after a position. Views that have seen any of them stop for good. */
+    /** Loses the commands after a position. Views that have seen any of them stop permanently. */
     private void fork(int kept) {
         world.trace("log: the commands after %d are lost", stateAt(kept).index());
         hasForked = true;

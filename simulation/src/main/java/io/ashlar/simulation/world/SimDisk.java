@@ -187,7 +187,10 @@ public final class SimDisk {
         hangsUntilNanos = world.nowNanos() + nanos;
     }
 
-    /** Delays all requests for this long, as a queue of other work does. That is no stall. */
+    /**
+     * Delays all requests for this long, as a queue of other work does. That does not count as a
+     * stall.
+     */
     public void keepBusy(long nanos) {
         hang(nanos);
         busyUntilNanos = hangsUntilNanos;
@@ -261,7 +264,7 @@ public final class SimDisk {
         return image;
     }
 
-    /** Puts the disk back to an earlier image. No process may have it open. */
+    /** Restores the disk from an earlier image. No process may have it open. */
     public void restore(Image image) {
         world.trace("disk %s: put back to an earlier image", node);
         unsynced.clear();

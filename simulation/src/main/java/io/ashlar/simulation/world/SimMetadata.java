@@ -66,13 +66,16 @@ public final class SimMetadata implements MetadataClient {
         frozenUntilNanos = process.world().nowNanos() + nanos;
     }
 
-    /** Sets a check of each later state. The view stops for good at the first that fails it. */
+    /**
+     * Sets a check of each later state. The view stops permanently at the first state that fails
+     * it.
+     */
     public void guard(Predicate<ControlState> check, Runnable onFailure) {
         onRefused = onFailure;
         guard = check;
     }
 
-    /** Stops the view for good, since the log has another history. */
+    /** Stops the view permanently, since the log has another history. */
     void strand() {
         isStranded = true;
     }

@@ -256,7 +256,7 @@ public final class SimNetwork {
 
     /**
      * Drops messages above {@link #SMALL_BYTES_MAX} from one node to the other, on both lanes. Such
-     * a message holds up its stream until that breaks. New streams can be established.
+     * a message blocks its stream until the stream breaks. New streams can be established.
      */
     public void lowerMtu(NodeId from, NodeId to) {
         if (smallMtus.add(new Link(from, to))) {

@@ -39,7 +39,7 @@ final class ConnectionPort implements HostConnection {
     private boolean isPinging;
     private boolean isClosed;
 
-    /** Of the write that is submitted next. */
+    /** Applies to the write that is submitted next. */
     private long hostDataNanos;
 
     ConnectionPort(Ingresses ingresses, ShardConnections home, long number, ConnectionProof proof) {

@@ -74,7 +74,7 @@ public final class OwnershipSupervisor {
     }
 
     /**
-     * Called between two calls of {@link #onTimer}, so that their distance is not taken for a
+     * Called between two calls of {@link #onTimer}, so that their interval is not mistaken for a
      * pause.
      */
     public void onLightTick() {

@@ -102,7 +102,7 @@ public final class Readiness {
         return !pools.isEmpty();
     }
 
-    /** Repeated, since a login may have been under way. */
+    /** Repeated, since a login may have been in progress. */
     private void closePaths() {
         if (!refusesHosts && wasConnected) {
             LOG.warn(

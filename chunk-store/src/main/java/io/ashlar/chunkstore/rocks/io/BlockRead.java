@@ -101,7 +101,7 @@ final class BlockRead implements PackedBlocks.Found {
         }
     }
 
-    /** The first extent stands for the whole read. */
+    /** The first extent identifies the whole read. */
     private boolean bypassesCache(CacheAdmission cache, int from, int count) {
         int page = place(from);
         return cache.bypassesCache(

@@ -69,7 +69,7 @@ public final class PortGroups {
     }
 
     /**
-     * Linux fails all I/O of an unavailable port, also if it is the only path. A node that cannot
+     * Linux fails all I/O of an unavailable port, even if it is the only path. A node that cannot
      * serve closes its connections instead.
      */
     private static int state(PathState state, boolean isLocal) {

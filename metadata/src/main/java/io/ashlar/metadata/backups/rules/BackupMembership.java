@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * From format version 3 on, a policy remembers the names of its volumes that are deleted or
- * renamed, and takes back a volume that is restored under such a name.
+ * renamed, and adds back a volume that is restored under such a name.
  */
 public final class BackupMembership {
     private BackupMembership() {}

@@ -240,7 +240,7 @@ public final class BackupRules {
                                 step.index())));
     }
 
-    /** Refuses a base that names its source with a text of any length. */
+    /** Limits the length of the texts that name a base's source. */
     static @Nullable Result refusal(Step step, ExternalBase base) {
         String name =
                 switch (base) {

@@ -194,7 +194,7 @@ final class CodingRules {
         return applied(step, adapted(step, pool, coding));
     }
 
-    /** The first inventory gives the holders their slots, and so the fragments other places. */
+    /** The first inventory gives the holders their slots, which changes where fragments belong. */
     private static Pool adapted(Step step, Pool pool, PoolCoding coding) {
         if (!step.isVersion4()) {
             return pool.with(coding);

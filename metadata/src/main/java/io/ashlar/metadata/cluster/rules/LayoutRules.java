@@ -119,8 +119,8 @@ public final class LayoutRules {
     }
 
     /**
-     * Refuses an administrator's change after which a pool cannot have its layout. A pool that
-     * could not before blocks only changes of its own layout and replicas.
+     * Refuses an administrator's change after which a pool cannot have its layout. A pool whose
+     * layout was already unsatisfiable blocks only changes of its own layout and replicas.
      */
     static Result keepingLayouts(Step step, Result result) {
         if (result.outcome() instanceof Outcome.Applied) {

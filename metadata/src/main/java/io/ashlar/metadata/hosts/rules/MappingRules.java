@@ -129,7 +129,7 @@ public final class MappingRules {
                 .filter(mapping -> mapping.volume().equals(volume));
     }
 
-    /** Those that do not come from a group. */
+    /** The mappings that do not come from a group. */
     public static Stream<Mapping> ownMappingsOf(ControlState state, VolumeId volume) {
         return mappingsOf(state, volume).filter(mapping -> mapping.group().isEmpty());
     }

@@ -312,7 +312,8 @@ public final class JobRules {
     }
 
     /**
-     * The jobs of all removed volumes count as one project, which no real one can be named like.
+     * The jobs of all removed volumes count as one project, with a name that no real project can
+     * have.
      */
     private static String projectOf(ControlState state, JobRecord job) {
         return ProjectView.volumeOf(job.kind())

@@ -17,7 +17,7 @@ public final class VolumeJobs {
 
     private VolumeJobs() {}
 
-    /** Whether the job's volume is gone. A scrub goes on while its volume keeps its data. */
+    /** Whether the job's volume is gone. A scrub continues while its volume keeps its data. */
     public static boolean isOrphaned(ControlState state, JobKind kind) {
         return kind instanceof JobKind.Scrub scrub
                 ? scrub.volume().filter(id -> !state.volumes().containsKey(id)).isPresent()

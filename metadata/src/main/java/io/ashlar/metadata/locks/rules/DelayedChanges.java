@@ -43,7 +43,7 @@ public final class DelayedChanges {
             }
         }
         String project = projectOf(command.change());
-        // Another change of the same thing takes the place of the first, and waits the whole delay.
+        // Another change of the same object replaces the first, and waits for the whole delay.
         Set<String> objects =
                 step.isVersion4() ? objectsOf(step, command.change()).orElse(Set.of()) : Set.of();
         pending.removeIf(other ->
@@ -94,7 +94,7 @@ public final class DelayedChanges {
                 : step.applied(step.state().withLocks(book.withPending(left)));
     }
 
-    /** Applies the changes whose time has come. */
+    /** Applies the changes that are due. */
     static ControlState withDue(Step step) {
         ControlState state = step.state();
         LockBook book = state.locks();

@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Judges every command by its effect on what is locked, so that a new command is covered too. */
+/** Checks every command by its effect on what is locked, so that a new command is covered too. */
 public final class LockConstraints {
     private LockConstraints() {}
 
@@ -29,7 +29,7 @@ public final class LockConstraints {
         ControlState before = step.state();
         boolean isUnlocked =
                 !before.locks().isInForce() && before.locks().settings().trashSecondsMin() == 0;
-        // These two end locks. The commands within them are checked on their own.
+        // These two commands end locks. The commands within them are checked on their own.
         if (isUnlocked
                 || command instanceof LockCommand.AdvanceLockClock
                 || command instanceof LockCommand.VoteRelease) {

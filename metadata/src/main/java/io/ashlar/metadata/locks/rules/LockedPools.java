@@ -94,7 +94,7 @@ public final class LockedPools {
         return null;
     }
 
-    /** A node reports what has happened to it, which cannot be refused. */
+    /** A node's report of its own state cannot be rejected. */
     private static boolean isRegistration(Command command) {
         return command instanceof ClusterCommand.RegisterNode
                 || command instanceof ClusterCommand.ReturnNode

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the schedules that lock their snapshots, and keeps room for them, from format version 4 on.
  */
 public final class LockingSchedules {
-    /** The most places of a volume that other snapshots leave free under the cluster lock. */
+    /** The most snapshot slots of a volume that are reserved under the cluster lock. */
     private static final int VOLUME_RESERVE_MAX = Limits.SNAPSHOTS_PER_VOLUME_MAX / 4;
 
     private static final long MINUTE_MILLIS = 60_000;
@@ -53,7 +53,7 @@ public final class LockingSchedules {
                 .toList();
     }
 
-    /** A mirror's copy needs a few places for its points. */
+    /** A mirror's copy needs a few snapshot slots for its points. */
     public static boolean isFull(ControlState state, VolumeRecord volume) {
         int reserve = state.mirrors().isStandby(volume.id()) ? MirrorLimits.POINT_RESERVE : 0;
         return volume.layers().snapshots().size() + reserve >= Limits.SNAPSHOTS_PER_VOLUME_MAX;
@@ -120,7 +120,7 @@ public final class LockingSchedules {
         return project == null ? seconds : Math.min(seconds, project.quotas().lockSeconds());
     }
 
-    /** That of the due time, or of the first minute after it that no volume has. */
+    /** The name for the due time, or for the first later minute whose name no volume uses. */
     private static String freeName(
             SnapshotSchedule schedule, long dueMillis, List<VolumeRecord> volumes) {
         Set<String> used = new HashSet<>();
@@ -172,7 +172,7 @@ public final class LockingSchedules {
                 : state;
     }
 
-    /** Refuses other snapshots that would take the places which locking schedules need. */
+    /** Refuses other snapshots that would take the slots that locking schedules need. */
     public static @Nullable Result refusal(Step step, Command command, StateChange change) {
         ControlState before = change.before();
         long all = change.after().volumeTable().total(Sum.SNAPSHOTS);

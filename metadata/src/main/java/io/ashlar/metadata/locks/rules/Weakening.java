@@ -129,7 +129,7 @@ final class Weakening {
                 || dropsVolume(former.volumes(), now.volumes(), after);
     }
 
-    /** For limits, of which 0 stands for none. */
+    /** Compares limits, where 0 means unlimited. */
     private static boolean isLower(long limit, long than) {
         return limit != 0 && (than == 0 || limit < than);
     }

@@ -415,7 +415,7 @@ public final class MirrorRules {
         Mirror before = edit.before;
         MirrorExtras.Draft extras = edit.next.extras;
         if (before.role() != Role.DESTINATION) {
-            // The first point from the peer shows which of them it has after all.
+            // The first point from the peer shows which of them it actually has.
             extras.waiting.addAll(before.unconfirmedVolumes());
             edit.recordAttributes();
         }

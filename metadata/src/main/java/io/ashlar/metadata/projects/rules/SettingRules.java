@@ -32,8 +32,8 @@ public final class SettingRules {
     private SettingRules() {}
 
     /**
-     * Makes what a command has set the administrator's, and forgets the settings that are gone.
-     * {@link #ofProject} corrects the result for a project's command.
+     * Assigns the settings that a command has made to the administrator, and drops those that are
+     * gone. {@link #ofProject} corrects the result for a project's command.
      */
     public static ControlState recorded(Command command, StateChange change) {
         ControlState after = change.after();

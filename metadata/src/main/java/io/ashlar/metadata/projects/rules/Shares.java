@@ -66,7 +66,7 @@ public final class Shares {
                 : 0;
     }
 
-    /** These may add a few spans, and must not be left halfway. */
+    /** These may add a few spans, and must be able to finish. */
     private static boolean isCompletion(Command command) {
         return switch (command) {
             case ProjectCommand.InProject c -> isCompletion(c.change());

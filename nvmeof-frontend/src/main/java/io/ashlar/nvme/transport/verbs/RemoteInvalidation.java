@@ -42,7 +42,7 @@ final class RemoteInvalidation {
         }
     }
 
-    /** The provider has not taken a SEND_WITH_INV. */
+    /** The provider has rejected a SEND_WITH_INV. */
     void onRefused() {
         if (isUsed.getAndSet(false)) {
             LOG.warn(

@@ -114,7 +114,7 @@ public final class FragmentRead {
                 .start();
     }
 
-    /** Reads a whole data or parity fragment, for a task that has its turn. */
+    /** Reads a whole data or parity fragment, for a task that has been admitted. */
     public static void whole(
             GroupContext group,
             GroupEnvironment environment,

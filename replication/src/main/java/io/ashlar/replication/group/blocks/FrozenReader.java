@@ -159,7 +159,7 @@ public final class FrozenReader {
             }
         }
 
-        /** Asks for a check. The first one may find that the blocks can be read after all. */
+        /** Asks for a check. The first one may find that the blocks are readable. */
         private boolean awaitsCheck(ChunkId id) {
             repair.suspects().add(id);
             return !repair.suspects().isKnown(id) && group.view().versions().active() >= 4;

@@ -83,7 +83,7 @@ public final class LayeredReader {
      *
      * @param done receives null if no member has it intact
      * @param unavailable runs instead if the volume's base or fragments do not answer, or if the
-     *     range's layer has ceased to be the newest
+     *     range's layer is no longer the newest
      */
     public void read(BlockRange range, Consumer<@Nullable Blocks> done, Runnable unavailable) {
         VolumeId id = range.chunk().volume();

@@ -31,8 +31,8 @@ public interface PrimaryTerm {
     boolean acceptsBackgroundWrites();
 
     /**
-     * Whether it also accepts background writes that take space for good: all members' devices have
-     * their headroom, as last reported (docs/protocol.md, "Full devices").
+     * Whether it also accepts background writes that take space permanently: all members' devices
+     * have their headroom, as last reported (docs/protocol.md, "Full devices").
      */
     boolean hasHeadroom();
 

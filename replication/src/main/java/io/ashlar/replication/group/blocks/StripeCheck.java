@@ -21,7 +21,7 @@ public record StripeCheck(long bytes, int damaged, int repaired, List<BlockRange
     public interface Checker {
         void check(ChunkId map, Consumer<StripeCheck> done);
 
-        /** Sets who learns of a chunk's blocks that were lost, and no longer are. */
+        /** Sets the listener for a chunk's lost blocks that have become readable again. */
         void onCleared(BiConsumer<ChunkId, BitSet> listener);
     }
 }

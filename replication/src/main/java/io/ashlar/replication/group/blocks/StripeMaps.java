@@ -43,7 +43,7 @@ public final class StripeMaps {
      */
     private record Cached(ChunkIndex index, long newest) {}
 
-    /** Learns of every change of a map, when it is appended. */
+    /** Is notified of every change of a map, when it is appended. */
     public interface Listener {
         void onReplaced(ChunkId id, StripeMap former, StripeMap present);
     }

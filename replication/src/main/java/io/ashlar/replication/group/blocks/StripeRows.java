@@ -221,7 +221,7 @@ public final class StripeRows {
                 }
                 if (block == null) {
                     unreadable.set(position);
-                    // A block that is merely out of reach needs no other fragment.
+                    // A block that is only unreachable needs no other fragment.
                     if (isLost && missing.get(index)) {
                         lost.set(position);
                     }

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The chunks in which a primary has met damage, and those whose damage it knows. Each is named by
- * the id of its stripe map. Owned by the group's shard.
+ * The chunks in which a primary has encountered damage, and those whose damage it knows. Each is
+ * named by the id of its stripe map. Owned by the group's shard.
  */
 public final class Suspects {
     private static final int REPORTED_MAX = 4096;
@@ -51,7 +51,7 @@ public final class Suspects {
         return written;
     }
 
-    /** Sets who frees damaged blocks that no reader references. */
+    /** Sets the task that frees damaged blocks that no reader references. */
     public void reclaimBy(Consumer<ChunkId> task) {
         reclaim = task;
     }

@@ -72,7 +72,7 @@ final class ChunkCheck {
     private final Former former;
     private final Consumer<Result> done;
 
-    /** What follows when the chunk is unlocked. */
+    /** The next step, once the chunk is unlocked. */
     private Runnable next = () -> {};
 
     private StripeCheck total = NOTHING;

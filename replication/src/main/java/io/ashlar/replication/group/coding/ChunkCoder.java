@@ -75,7 +75,9 @@ final class ChunkCoder {
     private final LiveBlocks ofStripes = new LiveBlocks();
     private LiveBlocks ofReplica = new LiveBlocks();
 
-    /** Replicated blocks that a stripe has already: a former primary did not get to trim them. */
+    /**
+     * Replicated blocks that a stripe has already: a former primary stopped before it trimmed them.
+     */
     private final TreeMap<Long, BitSet> duplicates = new TreeMap<>();
 
     private boolean hasFailed;

@@ -85,7 +85,7 @@ final class CodingTerm {
     }
 
     /**
-     * Runs work when it is its turn and the chunk is locked. The turn lasts until the copy rate
+     * Runs work once it gets a turn and the chunk is locked. The turn lasts until the copy rate
      * allows more.
      */
     void withChunk(CodingServices.Work kind, ChunkId id, ChunkWork work, Runnable then) {
@@ -171,7 +171,7 @@ final class CodingTerm {
         return group.view().versions().active() >= 4;
     }
 
-    /** Whether a stripe has another code than its pool. */
+    /** Whether a stripe has a different code than its pool. */
     boolean isOutdated(Stripe stripe) {
         return !group.coding().code().equals(Optional.of(stripe.code()));
     }

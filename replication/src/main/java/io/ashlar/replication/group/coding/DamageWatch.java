@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the chunks in which damage was met, keeps the group's record of what is left, and checks
+ * Checks the chunks in which damage was found, keeps the group's record of what is left, and checks
  * those chunks again until it is gone (docs/protocol.md, "Recorded damage"). Owned by the group's
  * shard.
  */
@@ -43,7 +43,7 @@ final class DamageWatch {
     private static final long SECOND = 1_000_000_000L;
     private static final long PAUSE_NANOS_MIN = 2 * SECOND;
 
-    /** Damage that is no loss may end with a node's return, or with free space. */
+    /** Damage other than loss may end when a node returns, or space is freed. */
     private static final long PAUSE_NANOS_MAX = 60 * SECOND;
 
     private static final long LOSS_PAUSE_NANOS = 86_400 * SECOND;
@@ -370,7 +370,7 @@ final class DamageWatch {
         return lost;
     }
 
-    /** Each group prefers other volumes, so that together they name many. */
+    /** Each group prefers different volumes, so that together they list many. */
     private long rank(Range range) {
         return FragmentPlacement.mix(
                 FragmentPlacement.mix(range.volume().value()) + term.group.id().index());

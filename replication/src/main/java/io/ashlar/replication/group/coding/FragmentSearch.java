@@ -74,7 +74,7 @@ final class FragmentSearch {
 
     /**
      * Reads the descriptions of the listed fragments that a map does not name, and joins those of
-     * the same stripe. Their extents may include blocks that have died since.
+     * the same stripe. Their extents may include blocks that have since become dead.
      */
     void describe(StripeMap map, Consumer<List<Stripe>> done) {
         Set<Long> named =

@@ -52,7 +52,7 @@ final class FragmentWrites {
         placement = new FragmentPlacement(coding.layout(), term.group.inventory(), chunk);
     }
 
-    /** Notes that the change frees blocks of a device, which its fragments may use. */
+    /** Records that the change frees blocks of a device, which its fragments may use. */
     void willFree(DeviceId device, int blocks) {
         freedBlocks.merge(device, blocks, Integer::sum);
     }

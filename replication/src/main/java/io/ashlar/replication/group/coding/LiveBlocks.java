@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Blocks of one chunk's frozen layers, in memory, on their way into stripes or back to replicas.
+ * Blocks of one chunk's frozen layers, in memory, while they are encoded into stripes or written
+ * back to replicas.
  */
 final class LiveBlocks {
     /** By layer, then by first block. */

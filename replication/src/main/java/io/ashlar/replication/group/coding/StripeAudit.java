@@ -25,8 +25,7 @@ final class StripeAudit {
     private static final long RETRY_NANOS_MIN = 1_000_000_000L;
 
     /**
-     * The pause before a walk that has left work is repeated doubles up to this part of the cold
-     * time.
+     * The delay before an incomplete walk is retried doubles, up to this fraction of the cold time.
      */
     private static final int RETRIES_PER_COLD_TIME = 4;
 
@@ -219,7 +218,7 @@ final class StripeAudit {
         return chunk.map().stripes().stream().anyMatch(term::isOutdated);
     }
 
-    /** Moves the fragments that are outside the layout, or elsewhere than balance wants. */
+    /** Moves the fragments that are outside the layout, or not on their preferred devices. */
     private void place(Pass running, ChunkIndex found, Consumer<Boolean> done) {
         ChunkId id = found.id();
         if (!new StripeRepair(term, found, balanceJob().isPresent()).isDue()) {

@@ -115,7 +115,7 @@ final class StripeRepair {
                 .allMatch(index -> remnants.get(index) || !term.isOutdated(stripes.get(index)));
     }
 
-    /** Whether it has met anything that {@link #verify} and {@link #assess} should look into. */
+    /** Whether it has found anything that {@link #verify} and {@link #assess} should examine. */
     boolean hasMetDamage() {
         return !damaged.isEmpty()
                 || !lost.isEmpty()
@@ -159,7 +159,7 @@ final class StripeRepair {
         return (int) stripe.fragments().stream().filter(test).count();
     }
 
-    /** Has the devices that are up read all fragments, and compares their digests. */
+    /** Makes the reachable devices read all fragments, and compares their digests. */
     void verify(Runnable then) {
         verify(0, then);
     }
@@ -333,7 +333,7 @@ final class StripeRepair {
                 });
     }
 
-    /** Notes the damage that is left after {@link #verify} and {@link #repair}. */
+    /** Records the damage that is left after {@link #verify} and {@link #repair}. */
     void assess(ChunkDamage damage, Runnable then) {
         assess(0, damage, then);
     }

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DevicePlacement {
     /**
-     * The groups that may leave a full or slow device at a time. Their size shows before the next
-     * leave.
+     * The groups that may leave a full or slow device at a time. The freed space is then visible
+     * before the next ones move.
      */
     private static final int LEAVING_MAX = 4;
 
@@ -59,7 +59,7 @@ public final class DevicePlacement {
         this.self = self;
     }
 
-    /** Makes the devices that are expected to fail a late choice for new replicas. */
+    /** Makes new replicas avoid the devices that are expected to fail. */
     public void avoid(Predicate<DeviceId> failing) {
         isFailing = failing;
     }

@@ -113,7 +113,7 @@ public final class Membership {
     /**
      * Chooses an eligible successor: the preferred primary; else any member, if the local replica
      * is slow; else any target, if this node is not a target and all targets are members. None of
-     * these may be slow, or have hung lately. During a shutdown, any eligible member.
+     * these may be slow, or have hung recently. During a shutdown, any eligible member.
      */
     private @Nullable NodeId successor(Primary primary, Slowness slowness, long nowNanos) {
         PgConfig config = primary.config();

@@ -150,7 +150,7 @@ final class Replicator {
         return !pending.isEmpty();
     }
 
-    /** Whether everything is committed, and the secondaries have been told. */
+    /** Whether everything is committed, and the secondaries have been notified. */
     boolean isIdle() {
         return pending.isEmpty() && committedAnnounced >= replica.committed();
     }
@@ -446,7 +446,7 @@ final class Replicator {
                 : Optional.empty();
     }
 
-    /** Resends to a member that has long been without the oldest entry. */
+    /** Resends to a member that has lacked the oldest entry for a long time. */
     void resendIfOverdue(Members.SecondaryState member, long nowNanos) {
         Pending oldest = pending.peekFirst();
         if (oldest != null

@@ -159,7 +159,7 @@ public final class Requests {
     }
 
     /**
-     * Answers a request, unless it has been answered.
+     * Answers a request, unless it has already been answered.
      *
      * @param reply null redirects it
      */

@@ -194,8 +194,8 @@ public final class Follower {
     }
 
     /**
-     * The replica is empty or stale now. A promotion that names the former device may still be on
-     * its way, so no term is followed before the next catch-up.
+     * The replica is empty or stale now. A promotion that names the former device may still be in
+     * flight, so no term is followed before the next catch-up.
      */
     public void onDeviceSwitched() {
         stop();

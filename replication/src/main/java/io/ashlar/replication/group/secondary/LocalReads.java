@@ -57,8 +57,8 @@ public final class LocalReads {
     private static final long SUSPEND_NANOS = 1_000_000_000L;
 
     /**
-     * On flash, a read is forwarded after this time already if the device has made no progress in
-     * it.
+     * On flash, a read is forwarded after only this time, if the device has made no progress
+     * meanwhile.
      */
     private static final long FLASH_STALL_NANOS = 20_000_000L;
 

@@ -77,7 +77,7 @@ public final class FragmentClient {
         return node != null && isResponsive.test(node.process());
     }
 
-    /** Whether a device is up and has not hung lately, and neither it nor its node is slow. */
+    /** Whether a device is up and has not hung recently, and neither it nor its node is slow. */
     public boolean isFast(DeviceId device) {
         NodeRecord node = nodeOf(device);
         return node != null

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * the next. The volume's shard admits parts, and the first loop measures.
  */
 final class VolumeWindow {
-    /** A part counts once for each of these that it begins. */
+    /** A part counts as its size in these units, rounded up. */
     private static final int UNIT_BYTES = 32 << 10;
 
     /** A part of this size may take twice the latency target. */
@@ -24,7 +24,7 @@ final class VolumeWindow {
     /** A part that has waited this long is admitted, so that no command fails for its age. */
     private static final long WAIT_NANOS_MAX = 1_000_000_000L;
 
-    /** The most credit, as a duration of the window. It makes up for late timers. */
+    /** The most credit, as a duration of the window. It compensates for late timers. */
     private static final long CREDIT_NANOS = 2_000_000;
 
     private static final long DEBT_NANOS = 100_000_000;
