@@ -1,5 +1,4 @@
 package io.ashlar.cli.access;
-import java.net.URI;
 
 import io.ashlar.api.Api;
 import io.ashlar.api.Schemas;
