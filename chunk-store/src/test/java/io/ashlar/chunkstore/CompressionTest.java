@@ -29,7 +29,7 @@ class CompressionTest {
     @TempDir Path directory;
 
     private static DeviceConfig config(Path directory) {
-        return TestDevice.config(directory).withJournalBytes(DeviceConfig.JOURNAL_BYTES_MIN);
+        return TestDevice.config(directory);
     }
 
     /** What the same blocks take in blob files when they are written to a group. */

@@ -43,7 +43,7 @@ class DamageTest {
     }
 
     private static DeviceConfig config(Path directory) {
-        return TestDevice.config(directory).withJournalBytes(DeviceConfig.JOURNAL_BYTES_MIN);
+        return TestDevice.config(directory);
     }
 
     private TestDevice formatted(boolean isCompressed) {

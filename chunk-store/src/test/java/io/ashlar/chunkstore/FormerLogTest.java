@@ -39,7 +39,7 @@ class FormerLogTest {
     }
 
     private static DeviceConfig config(Path directory) {
-        return TestDevice.config(directory).withJournalBytes(DeviceConfig.JOURNAL_BYTES_MIN);
+        return TestDevice.config(directory);
     }
 
     private static Path newestWal(Path directory) throws IOException {

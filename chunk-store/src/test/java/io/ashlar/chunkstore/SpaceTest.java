@@ -36,7 +36,7 @@ class SpaceTest {
     @TempDir Path directory;
 
     private static DeviceConfig small(Path directory) {
-        return config(directory).withJournalBytes(DeviceConfig.JOURNAL_BYTES_MIN);
+        return config(directory);
     }
 
     /** Refused writes change nothing; what runs the group, and what makes room, still works. */

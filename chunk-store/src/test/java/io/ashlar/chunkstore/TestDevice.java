@@ -55,6 +55,7 @@ final class TestDevice implements AutoCloseable {
         return DeviceConfig.of(directory, CLUSTER, NODE, new BootTimeClock())
                 .withNativeDirectory(Path.of("target", "native"))
                 .withReserveBytes(DeviceConfig.RESERVE_BYTES_MIN)
+                .withJournalBytes(DeviceConfig.JOURNAL_BYTES_MIN)
                 .withMemory(4 << 20, 4 << 20);
     }
 
