@@ -5,7 +5,11 @@
   <artifactId>ashlar-http</artifactId>
   <name>Ashlar: the HTTP API</name>
 
-  <properties><openapi.files>Routes.java</openapi.files></properties>
+  <properties>
+    <openapi.files>Routes.java</openapi.files>
+    <!-- The build ends with this chain of modules, so a second JVM finds a free core. -->
+    <forkCount>2</forkCount>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-control</artifactId></dependency>

@@ -5,6 +5,11 @@
   <artifactId>ashlar-node</artifactId>
   <name>Ashlar: the daemon: wiring and configuration</name>
 
+  <properties>
+    <!-- The build ends with this chain of modules, so a second JVM finds a free core. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-common</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-security</artifactId></dependency>
