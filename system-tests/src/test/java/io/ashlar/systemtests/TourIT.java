@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.csi.v1.Volume;
 import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.console.Browser;
 import io.ashlar.systemtests.csi.ControllerProcess;
 import io.ashlar.systemtests.csi.Sidecars;
@@ -35,15 +36,26 @@ final class TourIT {
     @TempDir private static Path files;
     private static MirrorSite north;
     private static MirrorSite south;
+    private static List<String> archived;
 
     @BeforeAll
     static void start() throws Exception {
         north = new MirrorSite("north", files, 380);
-        south = new MirrorSite("south", files, 390);
+        south = new MirrorSite("south", files, 390).withWitness();
         north.cluster.destroy();
         north.start();
         north.run("ashlar volume create db --size 16MiB --encrypted --any-host");
         north.writeRandom("db", MIB, 4 * MIB);
+
+        north.run("ashlar volume create archive --size 16MiB --any-host");
+        north.writeRandom("archive", 0, 4 * MIB);
+        archived = north.checksums("archive");
+        north.run("ashlar pool set default --code 2+1 --cold-after 2s --yes");
+        Waiting.until(
+                "both volumes are encoded",
+                MirrorSite.TIMEOUT,
+                TourIT::isEncoded,
+                () -> north.api().get("/v1/capacity").toString());
     }
 
     @AfterAll
@@ -154,5 +166,38 @@ final class TourIT {
         south.await("role", "source");
         assertThat(south.checksums("db")).isEqualTo(written);
         assertThat(north.io("db", "write 0 4k").exitCode()).isNotZero();
+    }
+
+    @Test
+    @Order(6)
+    void aLockedSnapshotCannotBeDeleted() throws Exception {
+        north.run(
+                "ashlar snapshot create archive kept; ashlar snapshot lock archive@kept --for 1h");
+
+        north.assertRefuses("ashlar snapshot delete archive@kept --yes", "locked");
+    }
+
+    @Test
+    @Order(7)
+    void encodedDataIsReadWithANodeDown() throws Exception {
+        north.cluster.killNode(3);
+
+        assertThat(north.checksums("archive")).isEqualTo(archived);
+    }
+
+    private static boolean isEncoded() throws Exception {
+        return north.api().get("/v1/capacity").at("/pools/0/encoded/liveBytes").asLong() >= 8 * MIB;
+    }
+
+    @Test
+    @Order(8)
+    void oneServerAndTheWitnessKeepServing() throws Exception {
+        List<String> written = south.checksums("db");
+
+        south.cluster.killNode(2);
+
+        assertThat(south.checksums("db")).isEqualTo(written);
+        south.io("db", "write -P 7 0 4k").orThrow();
+        south.io("db", "read -P 7 0 4k").orThrow();
     }
 }

@@ -29,6 +29,16 @@ public final class MirrorSite {
     public DevCluster cluster;
     private final Path files;
     private final int portOffset;
+    private final List<String> options =
+            new ArrayList<>(
+                    List.of(
+                            "--secure",
+                            "--devices",
+                            "1",
+                            "--event-loops",
+                            "2",
+                            "--device-size",
+                            "768MiB"));
     private Path build;
     private NodeApi api;
 
@@ -46,6 +56,13 @@ public final class MirrorSite {
         use(build);
     }
 
+    /** Makes node 3 a witness, before the first start. */
+    public MirrorSite withWitness() {
+        options.add("--witness");
+        use(build);
+        return this;
+    }
+
     /** For commands, and for the nodes that start from now on. */
     void useThisBuild() {
         use(HOME);
@@ -60,14 +77,7 @@ public final class MirrorSite {
                                 System.getProperty("ashlar.target"),
                                 "mirror-" + name + "-" + portOffset),
                         Integer.getInteger("ashlar.portOffset", 0) + portOffset,
-                        List.of(
-                                "--secure",
-                                "--devices",
-                                "1",
-                                "--event-loops",
-                                "2",
-                                "--device-size",
-                                "768MiB"),
+                        options,
                         Map.of());
     }
 

@@ -23,7 +23,6 @@ import tools.jackson.databind.JsonNode;
 /** The whole rack loses its power, again and again; {@code -Dashlar.cuts=50} for a long run. */
 @Order(61)
 @Tag("needs.root")
-@Tag("faults")
 final class PowerCutIT {
     private static final Path DIRECTORY =
             Path.of(System.getProperty("ashlar.target"), "power").toAbsolutePath().normalize();
@@ -69,16 +68,17 @@ final class PowerCutIT {
     @Test
     void whatWasAcknowledgedSurvivesALossOfAllPower() throws Exception {
         // Protects the only copy: kill -9 leaves what the kernel has in memory.
-        cut(1);
+        cut(1, List.of("--devices", "1", "--event-loops", "2"));
     }
 
     @Test
+    @Tag("faults")
     void whatWasAcknowledgedSurvivesOneLossAfterAnother() throws Exception {
         // Protects a disk that has recovered before, and a cached volume that is written alone.
-        cut(CUTS);
+        cut(CUTS, List.of());
     }
 
-    private void cut(int cuts) throws Exception {
+    private void cut(int cuts, List<String> options) throws Exception {
         Path directory = DIRECTORY.resolve("cluster");
         int portOffset = Integer.getInteger("ashlar.portOffset", 0) + 300;
         try (Rack rack = new Rack(directory, DISK_BYTES, "discard")) {
@@ -89,7 +89,7 @@ final class PowerCutIT {
                             directory,
                             rack.site(),
                             portOffset,
-                            List.of(),
+                            options,
                             Map.of());
             try (cluster) {
                 cluster.start();
@@ -131,7 +131,7 @@ final class PowerCutIT {
                 volume.awaitEnd();
             }
 
-            if (random.nextBoolean()) {
+            if (cuts > 1 && random.nextBoolean()) {
                 cutWhileItStarts(cluster, rack);
             }
             rack.start();
