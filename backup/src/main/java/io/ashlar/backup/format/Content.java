@@ -47,7 +47,7 @@ public record Content(byte[] encoded) {
             Native.load();
         } catch (LinkageError e) {
             throw StorageException.unavailable(
-                    "zstd's native library does not load: "
+                    "cannot load zstd's native library: "
                             + String.valueOf(e.getMessage()).lines().findFirst().orElse(""),
                     "set TMPDIR to a writable directory that is not mounted noexec");
         }

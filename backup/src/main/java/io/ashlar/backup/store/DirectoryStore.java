@@ -251,7 +251,7 @@ final class DirectoryStore implements ObjectStore {
                 "cannot " + verb + " " + file + ": " + Reason.of(e),
                 e instanceof AccessDeniedException
                         ? "give the user of every node access, such as by a common group and 'chmod -R g+rwX'"
-                        : "check that the directory exists and has free space, which 'ashlar backup prune' can make");
+                        : "check that the directory exists and has free space, which 'ashlar backup prune' can reclaim");
     }
 
     @Override

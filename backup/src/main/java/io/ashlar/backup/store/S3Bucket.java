@@ -128,7 +128,7 @@ record S3Bucket(S3Client client, String name, String prefix, String url) {
             default ->
                     status == 403
                             ? "allow the access key to list the bucket, and to get and put objects"
-                            : "check the server's load and free space, which 'ashlar backup prune' can make";
+                            : "check the server's load and free space, which 'ashlar backup prune' can reclaim";
         };
     }
 }

@@ -132,7 +132,7 @@ public record StoreLocation(
         }
         if (options.asOfMillis < 0 || (options.asOfMillis != 0 && options.objectLockSeconds != 0)) {
             throw StorageException.invalid(
-                    "a repository as of an earlier time is only read",
+                    "a repository as of an earlier time is read-only",
                     "give a time after 1970, and no object lock");
         }
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "lock",
         description = {
-            "Keep a stolen token from destroying data: the cluster lock.",
+            "Manage the cluster lock, which stops a stolen token from destroying data.",
             "It delays changes that weaken schedules, backup policies, repositories or itself. See also 'ashlar snapshot lock'."
         })
 public final class LockCommand {
@@ -69,7 +69,7 @@ public final class LockCommand {
             @Parameters(
                             paramLabel = "ID",
                             arity = "0..1",
-                            description = "As 'ashlar lock show' lists it.")
+                            description = "The id that 'ashlar lock show' lists.")
                     @Nullable Long id,
             @Option(names = "--all", description = "Cancel all of them.") boolean all) {
         if ((id == null) != all) {

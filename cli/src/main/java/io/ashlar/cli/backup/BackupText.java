@@ -37,7 +37,7 @@ final class BackupText {
                                 Objects.requireNonNullElse(
                                         check.problem(),
                                         Boolean.FALSE.equals(check.mayDelete())
-                                                ? "ok, but it may not delete, so nothing is pruned"
+                                                ? "ok, but the credentials cannot delete, so nothing is pruned"
                                                 : "ok"))));
         return table.render();
     }
@@ -166,7 +166,7 @@ final class BackupText {
         }
         lines.add("unreadable", policy.unreadable());
         if (Boolean.TRUE.equals(policy.isDeletionDenied())) {
-            lines.add("pruning", "none, since the credentials may not delete");
+            lines.add("pruning", "none, because the credentials cannot delete");
         }
         return lines.toString();
     }

@@ -165,7 +165,7 @@ public final class DeviceCommand {
     }
 
     private static String replaced(int node, Schemas.DeviceReplaced result) {
-        return "device %s takes the place of %s on node %s; 'ashlar status' shows the rebuild\n"
+        return "device %s replaces %s on node %s; 'ashlar status' shows the rebuild\n"
                 .formatted(result.device(), result.failed(), node);
     }
 }

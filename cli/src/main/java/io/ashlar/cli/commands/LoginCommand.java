@@ -73,7 +73,8 @@ public final class LoginCommand implements Runnable {
     public void run() {
         ClusterTrust trust = trust();
         if (isSso ? tokenFile != null : project != null) {
-            throw CliException.usage("give either --token-file, or --sso and perhaps --project");
+            throw CliException.usage(
+                    "give either --token-file, or --sso with an optional --project");
         }
         String token =
                 isSso

@@ -82,7 +82,7 @@ public final class TopCommand implements Callable<Integer> {
     @Option(
             names = "--slowest",
             description =
-                    "Print the slowest recent commands instead, with their host, their latency by stage, and the disk that answered last.")
+                    "Print the slowest recent commands instead, with their host, their latency by stage, and the slowest replica's disk.")
     private boolean isSlowest;
 
     @Option(

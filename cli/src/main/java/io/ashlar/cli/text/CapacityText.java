@@ -112,7 +112,7 @@ public final class CapacityText {
         text.add("  left", size(loss.leftBytes()));
         text.format(
                 "  at once",
-                "%s placement groups refuse writes, of %s no replica is in sync",
+                "%s placement groups refuse writes, and %s have no replica in sync",
                 loss.unavailableGroups(),
                 loss.lostGroups());
         loss.problems().forEach(each -> text.add("  PROBLEM", each));

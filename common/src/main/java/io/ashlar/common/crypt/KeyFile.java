@@ -78,7 +78,7 @@ public final class KeyFile {
                             + ": no such file; put the cluster's key file there, or make the first"
                             + " one with 'ashlar key create'");
         } catch (AccessDeniedException e) {
-            throw new KeyFileException(file + ": may not be read; change its owner to this user");
+            throw new KeyFileException(file + ": is not readable; change its owner to this user");
         } catch (IOException | UnsupportedOperationException e) {
             throw new KeyFileException(file + ": cannot be read: " + Reason.of(e) + "; restore it");
         }

@@ -65,9 +65,9 @@ final class OidcProvider {
         }
         if (!metadata.getIssuer().getValue().equals(settings.issuer())) {
             throw ControlException.invalid(
-                    "the provider names itself "
+                    "the provider's issuer is "
                             + ProviderConnection.printable(metadata.getIssuer().getValue()),
-                    "give exactly that as the issuer");
+                    "use exactly that value as the issuer");
         }
     }
 
@@ -102,7 +102,7 @@ final class OidcProvider {
         if (endpoint == null) {
             throw ControlException.conflict(
                     ProviderConnection.UNAVAILABLE,
-                    "the provider offers no device flow",
+                    "the provider does not support the device flow",
                     "turn it on for this client, or log in with a token");
         }
         Map<String, String> form = new HashMap<>(Map.of("scope", scope().toString()));

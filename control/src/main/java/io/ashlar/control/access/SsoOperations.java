@@ -150,7 +150,7 @@ public final class SsoOperations {
                         .flatMap(SsoSettings::clientSecret)
                         .orElseThrow(() ->
                                 ControlException.invalid(
-                                        "the cluster has no secret of this issuer and client",
+                                        "the cluster has no stored secret for this issuer and client",
                                         "give the secret")));
     }
 
@@ -237,7 +237,9 @@ public final class SsoOperations {
     private <T> T call(SsoSettings settings, Function<OidcProvider, T> work) {
         if (!calls.tryAcquire()) {
             throw ControlException.unavailable(
-                    "busy", "too many sign-ins wait for the provider", "try again, or use a token");
+                    "busy",
+                    "too many sign-ins are waiting for the provider",
+                    "try again, or use a token");
         }
         try {
             return work.apply(
@@ -246,7 +248,7 @@ public final class SsoOperations {
                             settings.clientSecret().map(secret -> open(settings, secret))));
         } catch (IllegalArgumentException | IllegalStateException _) {
             throw ControlException.invalid(
-                    "a code or an address of the sign-in is malformed", "sign in again");
+                    "the sign-in's code or URL is malformed", "sign in again");
         } finally {
             calls.release();
         }

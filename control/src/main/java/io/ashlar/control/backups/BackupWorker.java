@@ -137,7 +137,7 @@ final class BackupWorker implements Runnable {
         } catch (SeriesTakenException e) {
             assignment.policy();
             LOG.warn(
-                    "a full backup begins a new series of backup policy {}, since this cluster was put back in time or has a copy: {}",
+                    "a full backup begins a new series of backup policy {}, because this cluster was restored to an earlier state or cloned: {}",
                     assignment.name(),
                     e.getMessage());
             beginSeries(Set.of(), policy.status().verification().isOpen());

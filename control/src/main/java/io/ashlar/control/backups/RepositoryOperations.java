@@ -84,7 +84,7 @@ public record RepositoryOperations(
         if (isNewUrl && INSIDE_SERIES.matcher(access.location().url()).find()) {
             throw ControlException.invalid(
                     access.location().url() + " is inside another repository",
-                    "choose a location of its own");
+                    "choose a separate location");
         }
         if (access.location().options().objectLockSeconds()
                 > Math.max(formerLockSeconds, state.locks().settings().lockSecondsMax())) {

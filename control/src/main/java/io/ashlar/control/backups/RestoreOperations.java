@@ -183,7 +183,7 @@ public record RestoreOperations(
                                             backup.isDamaged()
                                                     ? "backup "
                                                             + backup.id()
-                                                            + " is damaged, so a part of it may be unreadable"
+                                                            + " is damaged, so part of it may be unreadable"
                                                     : null));
                 });
     }

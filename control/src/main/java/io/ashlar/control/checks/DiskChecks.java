@@ -117,7 +117,7 @@ public final class DiskChecks {
                     name + " is worn: " + disk.problem() + since,
                     use.working().isEmpty()
                             ? remedy
-                            : "mute this while the figure is stable; otherwise " + remedy);
+                            : "mute this while the value is stable; otherwise " + remedy);
         }
         if (!use.working().isEmpty()) {
             heat(disk)

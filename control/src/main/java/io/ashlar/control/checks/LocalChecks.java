@@ -204,7 +204,7 @@ public record LocalChecks(NodeId node) {
                 isRunning,
                 HealthCode.NODE_WARMING_UP.about(
                         subject(),
-                        "node %s warms up before it joins its placement groups"
+                        "node %s is warming up before it joins its placement groups"
                                 .formatted(node.value()),
                         "wait; it takes at most %s s (warmUpSeconds)"
                                 .formatted(limit.toSeconds())));

@@ -96,7 +96,7 @@ final class StorageChecks {
                 "replace it with 'ashlar device replace %s %s'".formatted(node, device.id());
         return device.indexDirectory() == null
                 ? replace
-                : "%s, or, if the disk of its index is lost, all devices of that with 'ashlar device replace %s --index %s'"
+                : "%s, or, if the disk of its index is lost, all devices indexed there with 'ashlar device replace %s --index %s'"
                         .formatted(replace, node, indexDisk(device));
     }
 

@@ -102,7 +102,7 @@ public final class ControlException extends RuntimeException {
                     conflict(
                             "locked",
                             "the cluster lock delays " + message,
-                            "make that change in a request of its own");
+                            "make that change in a separate request");
             case VERSION -> of(Kind.CONFLICT, "format_version", message);
         };
     }

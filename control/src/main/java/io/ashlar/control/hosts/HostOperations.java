@@ -81,7 +81,7 @@ public record HostOperations(ControlAccess control, Unmapping unmapping, Mapper 
         if (!project.isEmpty() && InitiatorName.isOfOtherCsiDriver(name, project)) {
             throw ControlException.invalid(
                     "'" + name + "' is reserved for the CSI driver of another project",
-                    "give the initiator name that your host itself shows");
+                    "give the initiator name that your host reports");
         }
     }
 

@@ -327,9 +327,7 @@ public final class MirrorWorker {
         return cause instanceof ControlException known
                 ? known.failure()
                 : new Schemas.Failure(
-                        "internal",
-                        "the worker has failed with " + cause,
-                        "look at the nodes' logs");
+                        "internal", "the worker failed with " + cause, "check the nodes' logs");
     }
 
     /** Never throws, since that would end the worker. */

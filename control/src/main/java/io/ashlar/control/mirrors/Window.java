@@ -147,6 +147,6 @@ public record Window(List<Extent> extents) {
         return ControlException.internal(
                 "internal",
                 "a node cannot load the zstd library (" + cause + ")",
-                "look at its log, and restart it when that is resolved");
+                "check its log, fix the cause and restart it");
     }
 }

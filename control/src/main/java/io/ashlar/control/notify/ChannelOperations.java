@@ -38,7 +38,7 @@ public record ChannelOperations(ControlAccess control, KeyOperations keys, Couri
         if (destination.needsVersionFour() && control.current().versions().active() < 4) {
             throw ControlException.conflict(
                     "format_version",
-                    "such a channel needs format version 4",
+                    "this kind of channel needs format version 4",
                     "upgrade all nodes, then run 'ashlar upgrade finalize'");
         }
         Optional<NotificationChannel> former =

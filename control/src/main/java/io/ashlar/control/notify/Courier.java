@@ -106,7 +106,7 @@ public final class Courier {
             } catch (RuntimeException e) {
                 // Its text may quote the secret URL.
                 LOG.error(
-                        "sending to channel {} has failed: {} at {}",
+                        "sending to channel {} failed: {} at {}",
                         channel.name(),
                         e.getClass().getName(),
                         List.of(e.getStackTrace()));

@@ -65,7 +65,7 @@ final class DeliveryException extends Exception {
                     case NoRouteToHostException _ -> "there is no route to " + server;
                     case SocketTimeoutException _ when text.startsWith("Connect") ->
                             server
-                                    + " does not accept a connection in time; a firewall may block it";
+                                    + " did not accept a connection in time; a firewall may block it";
                     case SocketTimeoutException _ -> server + " does not answer in time";
                     case SocketException _
                             when text.matches(".*(reset|end of file|Broken pipe).*") ->

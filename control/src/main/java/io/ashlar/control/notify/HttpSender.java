@@ -89,7 +89,7 @@ record HttpSender(Proxies proxies, Trust trust) {
                                         + " "
                                         + answer.path("error_description").asString("");
                         throw new DeliveryException(
-                                "the OAuth endpoint gives no token (HTTP "
+                                "the OAuth endpoint returned no token (HTTP "
                                         + status
                                         + ") "
                                         + problem.replace(secret, "***")
@@ -176,7 +176,7 @@ record HttpSender(Proxies proxies, Trust trust) {
             case 301, 302, 303, 307, 308 ->
                     Receipt.failed(problem + ", a redirect; give the final URL");
             case 400, 415, 422 ->
-                    Receipt.failed(problem + "; it may expect another form, such as --slack");
+                    Receipt.failed(problem + "; it may expect another format, such as --slack");
             case 401, 403 -> Receipt.failed(problem + ": access is denied");
             case 404, 410 -> Receipt.failed(problem + ": the URL is wrong, or was revoked");
             case 407 -> Receipt.failed("the proxy needs a valid login (HTTP 407)");

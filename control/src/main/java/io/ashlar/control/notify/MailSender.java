@@ -152,7 +152,7 @@ record MailSender(Destination destination, SSLSocketFactory tls) {
                         .toList();
         return new Receipt(
                 Receipt.Status.DELIVERED,
-                problem + "; the others got it",
+                problem + "; the other recipients were accepted",
                 deferred,
                 deferred.size() < refusals.size());
     }

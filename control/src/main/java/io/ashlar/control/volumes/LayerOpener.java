@@ -167,7 +167,7 @@ public final class LayerOpener {
                 outcomes::add);
         Outcome outcome = outcomes.poll(OUTCOME_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         if (!(outcome instanceof Outcome.Applied)) {
-            LOG.info("volume {} got no new layer: {}", volume.name(), outcome);
+            LOG.info("cannot add a layer to volume {}: {}", volume.name(), outcome);
         }
         return outcome instanceof Outcome.Applied;
     }

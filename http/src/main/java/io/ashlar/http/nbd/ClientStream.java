@@ -89,7 +89,7 @@ final class ClientStream implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            LOG.debug("closing an NBD connection has failed", e);
+            LOG.debug("cannot close an NBD connection", e);
         }
     }
 }

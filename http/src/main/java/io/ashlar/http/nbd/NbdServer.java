@@ -87,7 +87,7 @@ public final class NbdServer implements AutoCloseable {
             try {
                 accept(listener.accept());
             } catch (IOException e) {
-                LOG.debug("accepting an NBD connection has failed", e);
+                LOG.debug("cannot accept an NBD connection", e);
                 LockSupport.parkNanos(ACCEPT_RETRY.toNanos());
             }
         }
@@ -123,9 +123,9 @@ public final class NbdServer implements AutoCloseable {
         } catch (SSLException | ProtocolException e) {
             refusals.accept(peer + ": " + e.getMessage());
         } catch (IOException | RejectedExecutionException e) {
-            LOG.debug("the NBD connection from {} has ended: {}", peer, e.toString());
+            LOG.debug("the NBD connection from {} ended: {}", peer, e.toString());
         } catch (RuntimeException e) {
-            LOG.error("bug in the handling of an NBD connection from {}", peer, e);
+            LOG.error("internal error on an NBD connection from {}", peer, e);
         } finally {
             negotiating.remove(socket);
             open.remove(socket);

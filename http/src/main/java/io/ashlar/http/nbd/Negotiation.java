@@ -179,7 +179,7 @@ final class Negotiation {
                 pendingTls.orElseThrow(() ->
                         new NbdException(
                                 NbdException.Kind.INVALID,
-                                "TLS is on already, or the cluster is open and needs nbd://"));
+                                "TLS is already active, or the cluster is open and needs nbd://"));
         reply(REP_ACK, new byte[0]);
         stream.startTls(factory);
         pendingTls = Optional.empty();

@@ -45,7 +45,8 @@ final class ServiceOptions {
     @Option(
             names = "--service-account-dir",
             paramLabel = "DIRECTORY",
-            description = "Has the token and the CA for Kubernetes (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Directory with the token and the CA for Kubernetes (default: ${DEFAULT-VALUE}).")
     private Path serviceAccount = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
     /** Empty if nodes do not authenticate. */

@@ -70,7 +70,7 @@ public record NodeLayout(
                 byDisk(
                         top,
                         "indexDirectories",
-                        "a directory of its own on an SSD",
+                        "a dedicated directory on an SSD",
                         disks,
                         path,
                         indexPath));

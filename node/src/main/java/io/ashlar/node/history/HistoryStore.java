@@ -139,7 +139,7 @@ public final class HistoryStore implements AutoCloseable {
             return failed(
                     e.getCause() instanceof Exception cause ? Reason.of(cause) : Reason.of(e));
         } catch (TimeoutException | RejectedExecutionException _) {
-            return failed("its disk is slow, or too many requests wait");
+            return failed("its disk is slow, or too many requests are queued");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return failed("it is stopping");

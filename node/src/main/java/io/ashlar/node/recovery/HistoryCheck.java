@@ -84,7 +84,7 @@ final class HistoryCheck {
             try {
                 check(generation, peer, repair.stateOf(generation, peer));
             } catch (IOException e) {
-                LOG.debug("{} does not show its state: {}", peer, e.toString());
+                LOG.debug("cannot read the state of {}: {}", peer, e.toString());
             }
         }
     }

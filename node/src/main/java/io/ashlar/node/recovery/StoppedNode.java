@@ -141,7 +141,7 @@ public final class StoppedNode implements AutoCloseable {
             // A witness has no disks whose logs could show that its Raft log is outdated.
             if (configuration.layout().isWitness() && Files.exists(files.rejoinMarker())) {
                 throw new IOException(
-                        "this witness has yet to rejoin, so the log may be an earlier image");
+                        "this witness has not rejoined yet, so the log may be an earlier image");
             }
             ControlPlaneRepair repair = repair(files.raft());
             Optional<StateExport> log = repair.readLog();

@@ -188,7 +188,7 @@ public final class DiskMonitor {
             try {
                 advanceDrains(all);
             } catch (ControlException e) {
-                LOG.debug("the drains of failing disks wait for a leader", e);
+                LOG.debug("failing disks are not drained until there is a leader", e);
             }
         }
     }

@@ -157,7 +157,7 @@ final class ScratchCluster implements AutoCloseable {
         for (int polls = 0; !condition.getAsBoolean(); polls++) {
             check();
             if (polls == POLLS_MAX) {
-                throw new IOException("a scratch node does not become ready");
+                throw new IOException("a scratch node did not become ready");
             }
             Thread.sleep(POLL);
         }

@@ -264,7 +264,7 @@ final class ScratchNode implements AutoCloseable {
             try {
                 part.close();
             } catch (Exception e) {
-                LOG.debug("a part of a scratch node has failed to stop", e);
+                LOG.debug("a component of a scratch node failed to stop", e);
             }
         }
     }

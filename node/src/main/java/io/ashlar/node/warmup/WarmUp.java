@@ -67,7 +67,7 @@ public final class WarmUp implements AutoCloseable {
     public WarmUp start() {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
             // If the warm-up crashed the last process, skip it, to avoid a crash loop.
-            LOG.info("no warm-up, because the previous process ended during its own");
+            LOG.info("no warm-up, because the previous process exited during its warm-up");
             deleteDirectory();
         } else if (configuration.warmUp().isPositive()) {
             if (configuration.metadataDirectory().toFile().getUsableSpace() < FREE_BYTES_MIN) {
@@ -99,12 +99,12 @@ public final class WarmUp implements AutoCloseable {
                 long begun = shared.clock().nanos();
                 long commands = load();
                 LOG.info(
-                        "the warm-up has ended after {} s and {} commands",
+                        "the warm-up finished after {} s and {} commands",
                         TimeUnit.NANOSECONDS.toSeconds(shared.clock().nanos() - begun),
                         commands);
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
-            LOG.warn("the warm-up has failed, so the first I/O is slower: {}", e.toString());
+            LOG.warn("the warm-up failed, so the first I/O is slower: {}", e.toString());
         } finally {
             delay.end();
             deleteDirectory();

@@ -36,7 +36,7 @@ public final class BaseBlocks {
     public static final int UNIT_BLOCKS = 16;
 
     public static final PgReply UNAVAILABLE =
-            new PgReply.Busy("its backup, its image or its fragments do not answer");
+            new PgReply.Busy("its backup, image or fragments are unreachable");
 
     private static final int ENTRY_BLOCKS = Sizes.PAYLOAD_BYTES_MAX / Sizes.BLOCK_BYTES;
 
