@@ -9,8 +9,8 @@ import io.netty.util.concurrent.FastThreadLocalThread;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes messages into frames. A small frame is copied by whoever queues it, so an event loop
- * encodes all of them in one buffer. Thread-safe.
+ * Encodes messages into frames. The send queue copies small frames, so an event loop reuses one
+ * buffer to encode them. Thread-safe.
  */
 public final class FrameEncoder {
     /** Size of the table of recent body sizes, which is indexed by type modulo this size. */
