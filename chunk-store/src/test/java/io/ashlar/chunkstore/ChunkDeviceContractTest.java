@@ -13,8 +13,10 @@ import static io.ashlar.chunkstore.TestDevice.zeros;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.chunkstore.service.RocksChunkDevice;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.data.Payload;
@@ -293,9 +295,19 @@ class ChunkDeviceContractTest {
         writeDurably(new StoreOp.PutState(PG, state), new StoreOp.Committed(PG, 77));
         reopen();
         assertThat(device.device.load(PG)).isEqualTo(new GroupContents(List.of(), 77, state));
+    }
+
+    /** A state may use a quarter of the journal, so this needs one of the default size. */
+    @Test
+    void theLargestStateComesBack(@TempDir Path other) {
+        DeviceConfig config = TestDevice.config(other).withJournalBytes(64 << 20);
+        RocksChunkDevice.format(config, RandomSource.system());
+        device.close();
+        device = new TestDevice(config, isCompressed);
         Payload big = Payload.of(new byte[16 << 20]);
         writeDurably(new StoreOp.PutState(PG, big), new StoreOp.Committed(PG, 78));
-        reopen();
+        device.close();
+        device = new TestDevice(config, isCompressed);
         assertThat(device.device.load(PG)).isEqualTo(new GroupContents(List.of(), 78, big));
     }
 
