@@ -10,7 +10,6 @@ import io.ashlar.metadata.locks.rules.LockConstraints;
 import io.ashlar.metadata.locks.rules.LockingSchedules;
 import io.ashlar.metadata.mirrors.rules.MirrorConstraints;
 import io.ashlar.metadata.model.Command;
-import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.projects.rules.LockQuotas;
 import io.ashlar.metadata.projects.rules.ProjectQuotas;
 import io.ashlar.metadata.projects.rules.ProjectRules;
@@ -31,72 +30,54 @@ public final class Constraints {
     private Constraints() {}
 
     public static Result enforce(Step step, Command command, Result result) {
-        if (step.state().versions().active() < 2
-                || !(result.outcome() instanceof Outcome.Applied)) {
-            return result;
+        ControlState after = result.state();
+        if (step.state().versions().active() >= 2 && isAffected(step.state(), after)) {
+            after = ofVersion2(step, command, after);
         }
-        Result checked =
-                isAffected(step.state(), result.state())
-                        ? ofVersion2(step, command, result)
-                        : result;
-        return step.isVersion3() && checked.outcome() instanceof Outcome.Applied
-                ? ofVersion3(step, command, checked)
-                : checked;
+        if (step.isVersion3()) {
+            after = ofVersion3(step, command, after);
+        }
+        return result.with(step.isVersion4() ? ofVersion4(step, command, after) : after);
     }
 
-    private static Result ofVersion3(Step step, Command command, Result result) {
-        ControlState after = VolumeJobs.tidied(new StateChange(step.state(), result.state()));
-        after = SettingRules.recorded(command, new StateChange(step.state(), after));
-        after = LockConstraints.recorded(new StateChange(step.state(), after));
-        Result refusal = LockConstraints.refusal(step, command, after);
-        if (refusal == null && step.checksQuotas()) {
-            refusal = Shares.refusal(step, command, after);
-        }
-        if (refusal != null) {
-            return refusal;
-        }
-        var checked = new Result(after, result.outcome());
-        return step.isVersion4() ? ofVersion4(step, command, checked) : checked;
-    }
-
-    private static Result ofVersion4(Step step, Command command, Result result) {
-        if (step.checksQuotas()) {
-            var change = new StateChange(step.state(), result.state());
-            Result refusal = LockQuotas.refusal(step, command, change);
-            if (refusal == null) {
-                refusal = LockingSchedules.refusal(step, command, change);
-            }
-            if (refusal != null) {
-                return refusal;
-            }
-        }
-        return new Result(DelayedChanges.tidied(step, result.state()), result.outcome());
-    }
-
-    private static Result ofVersion2(Step step, Command command, Result result) {
+    private static ControlState ofVersion2(Step step, Command command, ControlState changed) {
         ControlState before = step.state();
-        ControlState after = SnapshotViews.tidied(new StateChange(before, result.state()));
+        ControlState after = SnapshotViews.tidied(new StateChange(before, changed));
         after = ProjectRules.tidied(before, after);
         var change = new StateChange(before, after);
         after = FreedLuns.recorded(change, MappingRules.tidied(change));
         after = BackupMembership.tidied(before, after);
-        Result refusal = MappingRules.exclusivityRefusal(step, change, after);
-        if (refusal == null && step.checksQuotas()) {
-            refusal = ProjectQuotas.refusal(step, command, change);
+
+        MappingRules.checkExclusivity(step, change, after);
+        if (step.checksQuotas()) {
+            ProjectQuotas.check(step, command, change);
         }
-        if (refusal == null) {
-            refusal = ProjectRules.scheduleRefusal(step, change);
+        ProjectRules.checkSchedules(change);
+        SnapshotViews.check(step, change, after);
+        FillRules.check(step, after);
+        MirrorConstraints.check(step, after);
+        return after;
+    }
+
+    private static ControlState ofVersion3(Step step, Command command, ControlState changed) {
+        ControlState after = VolumeJobs.tidied(new StateChange(step.state(), changed));
+        after = SettingRules.recorded(command, new StateChange(step.state(), after));
+        after = LockConstraints.recorded(new StateChange(step.state(), after));
+
+        LockConstraints.check(step, command, after);
+        if (step.checksQuotas()) {
+            Shares.check(step, command, after);
         }
-        if (refusal == null) {
-            refusal = SnapshotViews.refusal(step, change, after);
+        return after;
+    }
+
+    private static ControlState ofVersion4(Step step, Command command, ControlState after) {
+        if (step.checksQuotas()) {
+            var change = new StateChange(step.state(), after);
+            LockQuotas.check(command, change);
+            LockingSchedules.check(command, change);
         }
-        if (refusal == null) {
-            refusal = FillRules.refusal(step, after);
-        }
-        if (refusal == null) {
-            refusal = MirrorConstraints.refusal(step, after);
-        }
-        return refusal != null ? refusal : new Result(after, result.outcome());
+        return DelayedChanges.tidied(step, after);
     }
 
     @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance

@@ -24,6 +24,7 @@ import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.projects.rules.ProjectRules;
 import io.ashlar.metadata.projects.rules.Shares;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -61,7 +62,7 @@ public final class ControlStateMachine {
      * @param index its log index; commands of one log entry share it, so it may equal the state's
      */
     public static Result apply(ControlState state, long index, Command command) {
-        return apply(new Step(state, index, true, MACHINE), command);
+        return new Step(state, index, true, MACHINE).attempt(step -> apply(step, command));
     }
 
     private static Result apply(Step step, Command command) {
@@ -71,7 +72,7 @@ public final class ControlStateMachine {
                 index >= state.index(), "command at %s after state at %s", index, state.index());
         Optional<Outcome.Rejected> tooNew = UpgradeRules.refusal(state, index, command);
         if (tooNew.isPresent()) {
-            return new Result(state.at(index), tooNew.get());
+            throw new Rejection(tooNew.get().reason(), tooNew.get().message());
         }
         Result result = dispatch(step, command);
         // The change within a request has been checked already.
@@ -107,13 +108,23 @@ public final class ControlStateMachine {
         if (state.versions().active() >= 3) {
             return Optional.empty();
         }
-        var step = new Step(state, state.index() + 1, true, MACHINE);
-        ControlState after = apply(step, command).state();
-        Result refusal =
-                command instanceof AccessCommand.Administer(var request, var change)
-                        ? Optional.ofNullable(AdministrationRules.tooManySteps(step, request))
-                                .orElseGet(() -> Shares.refusal(step, change, after))
-                        : Shares.refusal(step, command, after);
-        return Optional.ofNullable(refusal).map(result -> (Outcome.Rejected) result.outcome());
+        long index = state.index() + 1;
+        ControlState after = apply(state, index, command).state();
+        Result result =
+                new Step(state, index, true, MACHINE)
+                        .attempt(step -> checkBounds(step, command, after));
+        return result.outcome() instanceof Outcome.Rejected rejected
+                ? Optional.of(rejected)
+                : Optional.empty();
+    }
+
+    private static Result checkBounds(Step step, Command command, ControlState after) {
+        if (command instanceof AccessCommand.Administer(var request, var change)) {
+            AdministrationRules.checkSteps(request);
+            Shares.check(step, change, after);
+        } else {
+            Shares.check(step, command, after);
+        }
+        return step.applied(after);
     }
 }

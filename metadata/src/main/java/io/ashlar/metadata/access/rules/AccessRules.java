@@ -7,8 +7,8 @@ import io.ashlar.metadata.access.Role;
 import io.ashlar.metadata.access.SsoSettings;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.projects.Projects;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import java.util.List;
@@ -37,13 +37,11 @@ public final class AccessRules {
     static Result issueToken(Step step, AccessCommand.IssueToken command) {
         String name = command.token().creator();
         if (name.length() > Limits.NAME_MAX) {
-            return step.rejected(
-                    Reason.INVALID, "the creator's name is too long; use another token");
+            throw Rejection.invalid("the creator's name is too long; use another token");
         }
         ApiToken creator = step.state().access().tokens().get(name);
         if (!command.creatorHash().equals(creator == null ? "" : creator.hash())) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "token " + Names.quoted(name) + " has been revoked; log in with another");
         }
         return createToken(step, command.token());
@@ -54,32 +52,27 @@ public final class AccessRules {
         String name = Names.quoted(token.name());
         if (step.state().projects().all().containsKey(Projects.projectOf(token.name()))
                 && token.role() == Role.ADMIN) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "a project's token cannot be an admin; use the role operator or viewer");
         }
         if (step.state().projects().admits(token.name())
                 && token.name().length() > Limits.NAME_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "the token's name is too long; use up to "
                             + Limits.NAME_MAX
                             + " characters, including the project's name");
         }
         if (!step.state().projects().admits(token.name())) {
-            return step.rejected(
-                    Reason.INVALID, name + " is not a valid token name; " + Names.NAME_RULE);
+            throw Rejection.invalid(name + " is not a valid token name; " + Names.NAME_RULE);
         }
         if (!token.hash().matches(SHA_256) || access.tokenWithHash(token.hash()).isPresent()) {
-            return step.rejected(Reason.INVALID, "the token's hash is invalid; create another");
+            throw Rejection.invalid("the token's hash is invalid; create another");
         }
         if (access.tokens().containsKey(token.name())) {
-            return step.rejected(
-                    Reason.EXISTS, "token " + name + " exists; revoke it, or choose another name");
+            throw Rejection.exists("token " + name + " exists; revoke it, or choose another name");
         }
         if (access.tokens().size() >= Access.TOKENS_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "the cluster has " + Access.TOKENS_MAX + " tokens; revoke unused ones");
         }
         return step.applied(step.state().withAccess(access.with(token)));
@@ -96,8 +89,7 @@ public final class AccessRules {
     private static Result revoke(Step step, List<String> names) {
         Access access = step.state().access();
         if (!access.tokens().containsKey(names.getFirst())) {
-            return step.rejected(
-                    Reason.NOT_FOUND,
+            throw Rejection.notFound(
                     "there is no token "
                             + Names.quoted(names.getFirst())
                             + "; list them with 'ashlar token list'");
@@ -113,27 +105,24 @@ public final class AccessRules {
         String node = "node " + command.node().value();
         String current = access.nodeKeys().getOrDefault(command.node(), "");
         if (!command.key().matches(SHA_256)) {
-            return step.rejected(Reason.INVALID, "the key of " + node + " is invalid; use another");
+            throw Rejection.invalid("the key of " + node + " is invalid; use another");
         }
         if (current.equals(command.key())) {
             return step.applied(step.state());
         }
         if (access.revokedKeys().contains(command.key())
                 || access.nodeKeys().containsValue(command.key())) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     "the key of "
                             + node
                             + " was revoked, or is another node's; get a new one with 'ashlar node"
                             + " enroll --new-key'");
         }
         if (!current.equals(command.expected())) {
-            return step.rejected(
-                    Reason.STALE, node + " has just joined with another key; join again");
+            throw Rejection.stale(node + " has just joined with another key; join again");
         }
         if (current.isEmpty() && access.nodeKeys().size() >= Limits.NODES_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "the cluster has " + Limits.NODES_MAX + " nodes; remove unused ones");
         }
         return step.applied(
@@ -142,21 +131,19 @@ public final class AccessRules {
 
     private static Result resealClientSecret(Step step, AccessCommand.ResealClientSecret command) {
         Access access = step.state().access();
-        return access.clientSecret().equals(Optional.of(command.expected()))
-                ? step.applied(
-                        step.state()
-                                .withAccess(
-                                        access.withSso(
-                                                access.sso()
-                                                        .map(sso -> sso.with(command.secret())))))
-                : step.rejected(Reason.STALE, "the client secret was changed meanwhile; try again");
+        if (!access.clientSecret().equals(Optional.of(command.expected()))) {
+            throw Rejection.stale("the client secret was changed meanwhile; try again");
+        }
+        return step.applied(
+                step.state()
+                        .withAccess(
+                                access.withSso(
+                                        access.sso().map(sso -> sso.with(command.secret())))));
     }
 
     private static Result setSso(Step step, AccessCommand.SetSso command) {
-        String problem = command.settings().map(SsoSettings::problem).orElse(null);
-        return problem != null
-                ? step.rejected(Reason.INVALID, problem)
-                : step.applied(
-                        step.state().withAccess(step.state().access().withSso(command.settings())));
+        Rejection.requireValid("", command.settings().map(SsoSettings::problem).orElse(null));
+        return step.applied(
+                step.state().withAccess(step.state().access().withSso(command.settings())));
     }
 }

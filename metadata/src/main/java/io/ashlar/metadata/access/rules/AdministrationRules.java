@@ -6,9 +6,8 @@ import io.ashlar.metadata.access.Administration;
 import io.ashlar.metadata.access.DoneRequest;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.projects.Projects;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -28,50 +27,38 @@ public final class AdministrationRules {
     static Result administer(Step step, AccessCommand.Administer command) {
         AdminRequest request = command.request();
         ControlState state = step.state();
-        Result refusal = refusal(step, request);
-        if (refusal != null) {
-            return refusal;
-        }
+        check(step, request);
         DoneRequest known = known(state, request);
         int done = known == null ? 0 : known.values().size();
         if (request.step() < done && known != null) {
             return step.applied(state, known.values().get(request.step()));
         }
         if (!request.key().isEmpty() && request.step() > done) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "the request with key "
                             + Names.quoted(request.key())
                             + " is no longer known; check what it changed, and use another key");
         }
-        refusal = step.isVersion3() ? tooManySteps(step, request) : null;
-        if (refusal != null) {
-            return refusal;
+        if (step.isVersion3()) {
+            checkSteps(request);
         }
         Result result = step.apply(command.change());
-        if (!(result.outcome() instanceof Outcome.Applied(_, long value))) {
-            return result;
-        }
         Administration next = audited(result.state(), request, step.index());
         if (!request.key().isEmpty()) {
             DoneRequest first = known == null ? begun(step, request) : known;
-            next = next.with(request.key(), first.withValue(value));
+            next = next.with(request.key(), first.withValue(result.value()));
         }
-        return new Result(result.state().withAdministration(next), result.outcome());
+        return result.with(result.state().withAdministration(next));
     }
 
     static Result conclude(Step step, AccessCommand.ConcludeRequest command) {
         AdminRequest request = command.request();
         ControlState state = step.state();
-        Result refusal = refusal(step, request);
-        if (refusal != null) {
-            return refusal;
-        }
+        check(step, request);
         if (command.status() < 200
                 || command.status() > 299
                 || command.answer().length() > Limits.ANSWER_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "an answer of status "
                             + command.status()
                             + " and "
@@ -98,14 +85,13 @@ public final class AdministrationRules {
     }
 
     /** The result of each step is kept with the request's key. */
-    public static @Nullable Result tooManySteps(Step step, AdminRequest request) {
-        return request.key().isEmpty() || request.step() < Limits.STEPS_PER_REQUEST_MAX
-                ? null
-                : step.rejected(
-                        Reason.INVALID,
-                        "only a part was done, since one request makes at most "
-                                + Limits.STEPS_PER_REQUEST_MAX
-                                + " changes; repeat it with a new key for the rest");
+    public static void checkSteps(AdminRequest request) {
+        if (!request.key().isEmpty() && request.step() >= Limits.STEPS_PER_REQUEST_MAX) {
+            throw Rejection.invalid(
+                    "only a part was done, since one request makes at most "
+                            + Limits.STEPS_PER_REQUEST_MAX
+                            + " changes; repeat it with a new key for the rest");
+        }
     }
 
     private static @Nullable DoneRequest known(ControlState state, AdminRequest request) {
@@ -128,10 +114,9 @@ public final class AdministrationRules {
                 : present.with(request.entry(index));
     }
 
-    private static @Nullable Result refusal(Step step, AdminRequest request) {
+    private static void check(Step step, AdminRequest request) {
         if (!Names.isWord(request.key(), Limits.REQUEST_KEY_MAX)) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "the key of a request has up to "
                             + Limits.REQUEST_KEY_MAX
                             + " printable ASCII characters without spaces; use a random UUID");
@@ -142,20 +127,17 @@ public final class AdministrationRules {
                 || request.action().length() > Limits.AUDIT_TEXT_MAX
                 || request.detail().length() > Limits.AUDIT_TEXT_MAX
                 || request.step() < 0) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "a request is described in up to "
                             + Limits.AUDIT_TEXT_MAX
                             + " characters; shorten it");
         }
         DoneRequest known = known(step.state(), request);
         if (known != null && known.digest() != request.digest()) {
-            return step.rejected(
-                    Reason.EXISTS,
+            throw Rejection.exists(
                     "key "
                             + Names.quoted(request.key())
                             + " was used for another request; use a new one for each");
         }
-        return null;
     }
 }

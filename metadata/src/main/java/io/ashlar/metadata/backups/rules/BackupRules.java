@@ -11,10 +11,8 @@ import io.ashlar.metadata.backups.BackupStatus;
 import io.ashlar.metadata.backups.ExternalBase;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.projects.rules.ProjectRules;
-import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -26,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** Commands about backup repositories and policies. */
 public final class BackupRules {
@@ -49,27 +46,22 @@ public final class BackupRules {
         String name = repository.name();
         BackupBook book = step.state().backups();
         if (!Names.isName(name)) {
-            return step.rejected(
-                    Reason.INVALID, "repository " + Names.quoted(name) + ": " + Names.NAME_RULE);
+            throw Rejection.invalid("repository " + Names.quoted(name) + ": " + Names.NAME_RULE);
         }
         if (repository.caCertificates().length() > Limits.CA_CERTIFICATES_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "the CA certificates are too long; give only those of the server's CA");
         }
-        if (isVersion3(step) && !repository.isWithinLimits()) {
-            return step.rejected(
-                    Reason.INVALID,
+        if (step.isVersion3() && !repository.isWithinLimits()) {
+            throw Rejection.invalid(
                     "the address or the credentials are too long; check them for mistakes");
         }
         Optional<BackupRepository> former = Optional.ofNullable(book.repositories().get(name));
         if (!former.map(BackupRepository::secrets).equals(command.expected())) {
-            return step.rejected(
-                    Reason.STALE, "repository " + name + " was changed meanwhile; try again");
+            throw Rejection.stale("repository " + name + " was changed meanwhile; try again");
         }
         if (former.isEmpty() && book.repositories().size() >= Limits.BACKUP_REPOSITORIES_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "there are "
                             + Limits.BACKUP_REPOSITORIES_MAX
                             + " repositories already; remove one");
@@ -81,12 +73,11 @@ public final class BackupRules {
         String name = command.name();
         BackupBook book = step.state().backups();
         if (!book.repositories().containsKey(name)) {
-            return noRepository(step, name);
+            throw noRepository(name);
         }
         for (BackupPolicy policy : book.policies().values()) {
             if (policy.settings().repository().equals(name)) {
-                return step.rejected(
-                        Reason.IN_USE,
+                throw Rejection.inUse(
                         "policy "
                                 + policy.name()
                                 + " uses repository "
@@ -97,8 +88,7 @@ public final class BackupRules {
         for (var base : book.bases().entrySet()) {
             if (base.getValue() instanceof ExternalBase.OfBackup backup
                     && backup.repository().equals(name)) {
-                return step.rejected(
-                        Reason.IN_USE,
+                throw Rejection.inUse(
                         step.state().nameOf(base.getKey())
                                 + " is being restored from repository "
                                 + name
@@ -108,9 +98,8 @@ public final class BackupRules {
         return step.applied(step.state().withBackups(book.withRepository(name, null)));
     }
 
-    static Result noRepository(Step step, String name) {
-        return step.rejected(
-                Reason.NOT_FOUND,
+    static Rejection noRepository(String name) {
+        return Rejection.notFound(
                 "there is no repository "
                         + Names.quoted(name)
                         + "; list them with 'ashlar backup repository list'");
@@ -130,29 +119,21 @@ public final class BackupRules {
                             + " volumes; name 1 to "
                             + Limits.VOLUMES_PER_BACKUP_MAX;
         }
-        if (problem != null) {
-            return step.rejected(Reason.INVALID, "policy " + Names.quoted(name) + ": " + problem);
-        }
+        Rejection.requireValid("policy " + Names.quoted(name) + ": ", problem);
         String repository = command.settings().repository();
         if (!book.repositories().containsKey(repository)) {
-            return noRepository(step, repository);
+            throw noRepository(repository);
         }
-        for (VolumeId id : command.volumes()) {
-            VolumeRecord volume = step.state().volumes().get(id);
-            if (volume == null || volume.isDeleted()) {
-                return Refusals.noVolume(step, id);
-            }
-        }
+        command.volumes().forEach(id -> step.volumeUnless(VolumeRecord::isDeleted, id));
         BackupPolicy former = book.policies().get(name);
         String project = selection.project();
         if (!project.isEmpty()
                 && !step.state().projects().all().containsKey(project)
                 && (former == null || !former.settings().selection().project().equals(project))) {
-            return ProjectRules.notFound(step, project);
+            throw ProjectRules.notFound(project);
         }
         if (former == null && book.policies().size() >= Limits.BACKUP_POLICIES_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "there are " + Limits.BACKUP_POLICIES_MAX + " policies already; delete one");
         }
         BackupStatus status =
@@ -166,14 +147,14 @@ public final class BackupRules {
 
     static Result deletePolicy(Step step, BackupCommand.DeleteBackupPolicy command) {
         BackupBook book = step.state().backups();
-        return book.policies().containsKey(command.name())
-                ? step.applied(step.state().withBackups(book.withPolicy(command.name(), null)))
-                : noPolicy(step, command.name());
+        if (!book.policies().containsKey(command.name())) {
+            throw noPolicy(command.name());
+        }
+        return step.applied(step.state().withBackups(book.withPolicy(command.name(), null)));
     }
 
-    private static Result noPolicy(Step step, String name) {
-        return step.rejected(
-                Reason.NOT_FOUND,
+    private static Rejection noPolicy(String name) {
+        return Rejection.notFound(
                 "there is no policy "
                         + Names.quoted(name)
                         + "; list them with 'ashlar backup status'");
@@ -182,40 +163,32 @@ public final class BackupRules {
     static Result setStatus(Step step, BackupCommand.SetBackupStatus command) {
         BackupPolicy policy = step.state().backups().policies().get(command.policy());
         if (policy == null) {
-            return noPolicy(step, command.policy());
+            throw noPolicy(command.policy());
         }
         if (policy.revision() != command.expectedRevision()) {
-            return step.rejected(
-                    Reason.STALE, "policy " + policy.name() + " was changed meanwhile; try again");
+            throw Rejection.stale("policy " + policy.name() + " was changed meanwhile; try again");
         }
-        if (isVersion3(step) && !command.status().isWithinLimits()) {
-            return step.rejected(Reason.INVALID, "the status is too large; report this as a bug");
+        if (step.isVersion3() && !command.status().isWithinLimits()) {
+            throw Rejection.invalid("the status is too large; report this as a bug");
         }
         return step.applied(with(step.state(), policy.with(command.status(), step.index())));
     }
 
     static Result begin(Step step, BackupCommand.BeginBackup command) {
         Result set = setStatus(step, command.change());
-        if (!(set.outcome() instanceof Outcome.Applied)) {
-            return set;
-        }
         BackupStatus status = command.change().status();
         if (status.running().isEmpty()) {
-            return step.rejected(Reason.INVALID, "a backup without a run; report this as a bug");
+            throw Rejection.invalid("a backup without a run; report this as a bug");
         }
-        if (isVersion3(step)
+        if (step.isVersion3()
                 && command.snapshots().volumes().size() > Limits.VOLUMES_PER_BACKUP_MAX) {
-            return step.rejected(
-                    Reason.INVALID, "a backup of too many volumes; report this as a bug");
+            throw Rejection.invalid("a backup of too many volumes; report this as a bug");
         }
         var labels = new TreeMap<>(Map.of(BackupPolicy.SNAPSHOT_LABEL, command.change().policy()));
         Result taken =
                 LabelRules.create(
                         step.on(set.state()),
                         new SnapshotCommand.CreateLabeled(command.snapshots(), labels));
-        if (taken.outcome() instanceof Outcome.Rejected rejected) {
-            return step.rejected(rejected.reason(), rejected.message());
-        }
         TreeMap<VolumeId, Long> layers = new TreeMap<>();
         for (SnapshotCommand.TakeSnapshots.Part part : command.snapshots().volumes()) {
             layers.put(part.volume(), step.state().volume(part.volume()).layer());
@@ -241,23 +214,18 @@ public final class BackupRules {
     }
 
     /** Limits the length of the texts that name a base's source. */
-    static @Nullable Result refusal(Step step, ExternalBase base) {
+    static void check(Step step, ExternalBase base) {
         String name =
                 switch (base) {
                     case ExternalBase.OfBackup backup -> backup.volume();
                     case ExternalBase.OfNbd nbd -> nbd.url();
                 };
-        return isVersion3(step) && name.length() > Limits.BACKUP_ADDRESS_MAX
-                ? step.rejected(
-                        Reason.INVALID,
-                        "the name of the source is too long; use up to "
-                                + Limits.BACKUP_ADDRESS_MAX
-                                + " characters")
-                : null;
-    }
-
-    private static boolean isVersion3(Step step) {
-        return step.state().versions().active() >= 3;
+        if (step.isVersion3() && name.length() > Limits.BACKUP_ADDRESS_MAX) {
+            throw Rejection.invalid(
+                    "the name of the source is too long; use up to "
+                            + Limits.BACKUP_ADDRESS_MAX
+                            + " characters");
+        }
     }
 
     private static ControlState with(ControlState state, BackupPolicy policy) {

@@ -10,8 +10,7 @@ import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.jobs.rules.JobRules;
 import io.ashlar.metadata.model.Limits;
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -21,7 +20,6 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Volumes with an external base (docs/protocol.md, "External bases"). */
 public final class FillRules {
@@ -33,30 +31,22 @@ public final class FillRules {
         BackupBook book = step.state().backups();
         if (base instanceof ExternalBase.OfBackup backup
                 && !book.repositories().containsKey(backup.repository())) {
-            return BackupRules.noRepository(step, backup.repository());
+            throw BackupRules.noRepository(backup.repository());
         }
         if (book.bases().size() >= Limits.EXTERNAL_BASES_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     Limits.EXTERNAL_BASES_MAX
                             + " volumes are being restored or imported already; wait for their jobs");
         }
-        Result refusal = BackupRules.refusal(step, base);
-        if (refusal != null) {
-            return refusal;
-        }
+        BackupRules.check(step, base);
         Result created = step.nested(command.creation());
-        if (created.outcome() instanceof Outcome.Rejected) {
-            return created;
-        }
         VolumeId id = new VolumeId(step.state().nextVolumeId());
         VolumeRecord volume = created.state().volumes().get(id);
         if (volume == null
                 || volume.layer() != ChunkId.FIRST_LAYER
                 || base.bytes() < 1
                 || base.bytes() > volume.bytes()) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "a new volume must hold its base of "
                             + base.bytes()
                             + " bytes; give a larger size");
@@ -72,15 +62,13 @@ public final class FillRules {
                         step.on(state),
                         new JobCommand.StartJob(
                                 new JobKind.Flatten(id, layers.since()), command.stamp()));
-        return started.outcome() instanceof Outcome.Rejected rejected
-                ? step.rejected(rejected.reason(), rejected.message())
-                : step.applied(started.state(), id.value());
+        return step.applied(started.state(), id.value());
     }
 
     /** Refuses what would freeze, hide or move the layers of a volume that still has its base. */
-    public static @Nullable Result refusal(Step step, ControlState after) {
+    public static void check(Step step, ControlState after) {
         if (after.backups().bases().isEmpty()) {
-            return null;
+            return;
         }
         Set<VolumeId> moving =
                 after.jobs()
@@ -98,13 +86,11 @@ public final class FillRules {
                             || now.bytes() < former.bytes()
                             || after.imports().running().containsKey(id)
                             || moving.contains(id))) {
-                return step.rejected(
-                        Reason.IN_USE,
+                throw Rejection.inUse(
                         "volume "
                                 + now.name()
                                 + " is still being filled from its backup or image; wait for its job, which 'ashlar job list' shows");
             }
         }
-        return null;
     }
 }

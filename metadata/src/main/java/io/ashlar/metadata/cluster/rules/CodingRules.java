@@ -9,13 +9,11 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolCoding;
 import io.ashlar.metadata.cluster.PoolLayout;
-import io.ashlar.metadata.model.Outcome.Reason;
-import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Commands about a pool's erasure coding and its damage (docs/protocol.md, "Fragment layouts"). */
@@ -24,13 +22,9 @@ final class CodingRules {
 
     static Result set(Step step, ClusterCommand.SetCoding command) {
         ControlState state = step.state();
-        Pool pool = state.pools().get(command.pool());
-        if (pool == null) {
-            return Refusals.noPool(step, command.pool());
-        }
+        Pool pool = step.pool(command.pool());
         if (command.coldSeconds() < 1 || command.coldSeconds() > PoolCoding.COLD_SECONDS_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "data cannot count as cold after %s s; give a time from 1s to 365d"
                             .formatted(command.coldSeconds()));
         }
@@ -42,8 +36,7 @@ final class CodingRules {
         ErasureCode code = command.code().orElse(null);
         if (code != null) {
             if (!ErasureCode.OFFERED.contains(code)) {
-                return step.rejected(
-                        Reason.INVALID,
+                throw Rejection.invalid(
                         "there is no code " + code + "; use one of " + ErasureCode.OFFERED);
             }
             layout =
@@ -51,8 +44,7 @@ final class CodingRules {
                             pool.layout().forFragments(state.servers()),
                             node -> node.adminState() == NodeRecord.AdminState.DRAINING);
             if (layout.openDomains() < code.width()) {
-                return step.rejected(
-                        Reason.INVALID,
+                throw Rejection.invalid(
                         "code %s needs %s failure domains with active nodes%s, and there are %s; add nodes, or choose a narrower code"
                                 .formatted(
                                         code,
@@ -76,18 +68,14 @@ final class CodingRules {
 
     static Result place(Step step, ClusterCommand.PlaceFragments command) {
         ControlState state = step.state();
-        Pool pool = state.pools().get(command.pool());
-        if (pool == null) {
-            return Refusals.noPool(step, command.pool());
-        }
+        Pool pool = step.pool(command.pool());
         PoolCoding coding = pool.coding();
         boolean areNodesKnown =
                 state.nodes().keySet().containsAll(command.layout().devices().values());
         if (!coding.isActive()
                 || coding.revision() != command.expectedRevision()
                 || !areNodesKnown) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "the coding of pool " + pool.name() + " or its nodes have changed; plan again");
         }
         return applied(
@@ -108,78 +96,61 @@ final class CodingRules {
 
     /** A later primary's view includes the revision, so it places no fragment by an earlier one. */
     static Result report(Step step, ClusterCommand.ReportStripes command, boolean hasRemnants) {
-        return ofPrimary(
+        Pool pool =
+                ofPrimary(
+                        step,
+                        command.pg(),
+                        command.primaryEpoch(),
+                        each -> each.coding().revision() == command.revision());
+        PoolCoding coding = pool.coding();
+        Pool noted =
+                hasRemnants && coding.isActive()
+                        ? pool.with(pool.inventory().withRemnants())
+                        : pool;
+        return applied(
                 step,
-                command.pg(),
-                command.primaryEpoch(),
-                pool -> pool.coding().revision() == command.revision(),
-                pool -> {
-                    Pool noted =
-                            hasRemnants && pool.coding().isActive()
-                                    ? pool.with(pool.inventory().withRemnants())
-                                    : pool;
-                    PoolCoding coding = pool.coding();
-                    return applied(
-                            step,
-                            noted,
-                            coding.withLeft(
-                                    coding.left().without(command.pg()),
-                                    noted.inventory().hasRemnants()));
-                });
+                noted,
+                coding.withLeft(
+                        coding.left().without(command.pg()), noted.inventory().hasRemnants()));
     }
 
     static Result reportInventory(Step step, ClusterCommand.ReportInventory command) {
-        return ofPrimary(
-                step,
-                command.pg(),
-                command.primaryEpoch(),
-                pool -> pool.inventory().round() == command.round(),
-                pool -> applied(step, pool.with(pool.inventory().checked(command.pg()))));
+        Pool pool =
+                ofPrimary(
+                        step,
+                        command.pg(),
+                        command.primaryEpoch(),
+                        each -> each.inventory().round() == command.round());
+        return applied(step, pool.with(pool.inventory().checked(command.pg())));
     }
 
     static Result reportDamage(Step step, ClusterCommand.ReportDamage command) {
-        return ofPrimary(
-                step,
-                command.pg(),
-                command.primaryEpoch(),
-                _ -> true,
-                pool ->
-                        applied(
-                                step,
-                                pool.with(pool.damage().with(command.pg(), command.damage()))));
+        Pool pool = ofPrimary(step, command.pg(), command.primaryEpoch(), _ -> true);
+        return applied(step, pool.with(pool.damage().with(command.pg(), command.damage())));
     }
 
-    private static Result ofPrimary(
-            Step step,
-            PgId id,
-            long primaryEpoch,
-            Predicate<Pool> isCurrent,
-            Function<Pool, Result> rule) {
+    private static Pool ofPrimary(
+            Step step, PgId id, long primaryEpoch, Predicate<Pool> isCurrent) {
         Pool pool = step.state().pools().get(id.pool());
         PgConfig group = step.state().placementGroups().get(id);
         if (pool == null || group == null) {
-            return step.rejected(Reason.NOT_FOUND, "there is no placement group " + id);
+            throw Rejection.notFound("there is no placement group " + id);
         }
         if (!isCurrent.test(pool) || group.primaryEpoch() != primaryEpoch) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "placement group "
                             + id
                             + " has another primary or layout by now; examine it again");
         }
-        return rule.apply(pool);
+        return pool;
     }
 
     static Result reportHolders(Step step, ClusterCommand.ReportHolders command) {
         ControlState state = step.state();
-        Pool pool = state.pools().get(command.pool());
-        if (pool == null) {
-            return Refusals.noPool(step, command.pool());
-        }
+        Pool pool = step.pool(command.pool());
         NodeRecord node = state.nodes().get(command.process().node());
         if (node == null || !node.process().equals(command.process())) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     command.process() + " is not registered; report again when it is");
         }
         Pool adapted = adapted(step, pool, pool.coding());

@@ -12,14 +12,13 @@ import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.RestartPoints;
 import io.ashlar.metadata.cluster.ScrubMark;
 import io.ashlar.metadata.model.Limits;
-import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.CachedWrites;
 import io.ashlar.metadata.state.ControlState;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /**
  * Rules for changing a placement group's configuration (docs/protocol.md, "Configurations" and
@@ -30,12 +29,16 @@ final class GroupRules {
     private GroupRules() {}
 
     static Result reconfigure(Step step, ClusterCommand.ReconfigureGroup command) {
-        return ifCurrent(
-                step,
-                command.pg(),
-                command.expectedEpoch(),
-                command.proposer(),
-                group -> change(step, group, command));
+        ProcessId proposer = command.proposer();
+        PgConfig group = current(step, command.pg(), command.expectedEpoch(), proposer);
+        return switch (command.change()) {
+            case Change.Remove change -> remove(step, group, proposer, change);
+            case Change.Add change -> add(step, group, proposer, change);
+            case Change.HandOver change -> handOver(step, group, proposer, change);
+            case Change.Petition() -> petition(step, group, proposer);
+            case Change.Lead() -> lead(step, group, proposer, false);
+            case Change.LeadAlone() -> lead(step, group, proposer, true);
+        };
     }
 
     static Result resume(Step step, ClusterCommand.ResumeGroup command) {
@@ -48,13 +51,8 @@ final class GroupRules {
     }
 
     static Result demote(Step step, ClusterCommand.DemotePrimary command) {
-        Result result =
-                ifCurrent(
-                        step,
-                        command.pg(),
-                        command.expectedEpoch(),
-                        command.proposer(),
-                        group -> takeOver(step, group, command.proposer(), group.members()));
+        PgConfig group = current(step, command.pg(), command.expectedEpoch(), command.proposer());
+        Result result = takeOver(step, group, command.proposer(), group.members());
         return command.restartPoint()
                 .map(end ->
                         withRestartPoint(step, result, command.pg(), end.epoch(), end.sequence()))
@@ -80,15 +78,6 @@ final class GroupRules {
         return step.applied(result.state().withGroup(group.with(points)));
     }
 
-    static Result moveReplica(Step step, ClusterCommand.MoveReplica command) {
-        return ifCurrent(
-                step,
-                command.pg(),
-                command.expectedEpoch(),
-                command.member(),
-                group -> move(step, group, command.member(), command.device()));
-    }
-
     static Result noteScrubs(Step step, ClusterCommand.NoteScrubs command) {
         ControlState state = step.state();
         TreeMap<PgId, ScrubMark> marks = new TreeMap<>(state.jobs().scrubs());
@@ -102,16 +91,14 @@ final class GroupRules {
         return step.applied(state.withJobs(state.jobs().withScrubs(marks)));
     }
 
-    /** Applies a rule if the group is at the expected epoch, and the proposer is registered. */
-    private static Result ifCurrent(
-            Step step, PgId pg, long epoch, ProcessId proposer, Function<PgConfig, Result> rule) {
+    /** The group, which must be at the expected epoch. The proposer must be registered. */
+    private static PgConfig current(Step step, PgId pg, long epoch, ProcessId proposer) {
         PgConfig group = step.state().placementGroups().get(pg);
         if (group == null) {
-            return step.rejected(Reason.NOT_FOUND, "there is no placement group " + pg);
+            throw Rejection.notFound("there is no placement group " + pg);
         }
         if (group.epoch() != epoch) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "placement group "
                             + group.id()
                             + " is at epoch "
@@ -121,67 +108,42 @@ final class GroupRules {
                             + "; reload the state and try again");
         }
         if (!step.state().isRegistered(proposer)) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     proposer + " is not the registered process of its node; register it first");
         }
-        return rule.apply(group);
-    }
-
-    private static Result change(
-            Step step, PgConfig group, ClusterCommand.ReconfigureGroup command) {
-        return switch (command.change()) {
-            case Change.Remove change -> remove(step, group, command.proposer(), change);
-            case Change.Add change -> add(step, group, command.proposer(), change);
-            case Change.HandOver change -> handOver(step, group, command.proposer(), change);
-            case Change.Petition() -> petition(step, group, command.proposer());
-            case Change.Lead() -> lead(step, group, command.proposer(), false);
-            case Change.LeadAlone() -> lead(step, group, command.proposer(), true);
-        };
+        return group;
     }
 
     private static Result remove(
             Step step, PgConfig group, ProcessId proposer, Change.Remove change) {
-        if (!group.isPrimary(proposer)) {
-            return notPrimary(step, group, proposer);
-        }
+        requirePrimary(group, proposer);
         if (change.nodes().isEmpty() || change.nodes().contains(group.primary())) {
-            return step.rejected(
-                    Reason.INVALID,
-                    "placement group "
-                            + group.id()
-                            + ": remove at least one member, and not the primary; a secondary must take over to replace it");
+            throw Rejection.invalid(
+                    subject(group)
+                            + "remove at least one member, and not the primary; a secondary must take over to replace it");
         }
         TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
         for (NodeId node : change.nodes()) {
             if (members.remove(node) == null) {
-                return step.rejected(
-                        Reason.INVALID,
-                        "placement group " + group.id() + ": " + node + " is not a member");
+                throw Rejection.invalid(subject(group) + node + " is not a member");
             }
         }
         return step.applied(step.state().withGroup(next(step, group, members)));
     }
 
     private static Result add(Step step, PgConfig group, ProcessId proposer, Change.Add change) {
-        if (!group.isPrimary(proposer)) {
-            return notPrimary(step, group, proposer);
-        }
+        requirePrimary(group, proposer);
         Member member = change.member();
         if (group.members().containsKey(member.node())) {
-            return step.rejected(
-                    Reason.EXISTS,
-                    "placement group "
-                            + group.id()
-                            + ": "
+            throw Rejection.exists(
+                    subject(group)
                             + member.node()
                             + " is a member; remove it before another process of its node joins");
         }
         if (!group.targets().contains(member.node())
                 || group.targetsIndex() != change.targetsIndex()) {
             // A node that was briefly not a target may have dropped its replica.
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "placement group "
                             + group.id()
                             + " is planned for "
@@ -197,11 +159,8 @@ final class GroupRules {
                 || node.incarnation() != member.incarnation()
                 || !node.bootId().equals(member.bootId())
                 || !node.devices().contains(member.device())) {
-            return step.rejected(
-                    Reason.STALE,
-                    "placement group "
-                            + group.id()
-                            + ": "
+            throw Rejection.stale(
+                    subject(group)
                             + member.process()
                             + " with device "
                             + member.device()
@@ -209,8 +168,7 @@ final class GroupRules {
                             + " up");
         }
         if (group.members().size() >= Limits.MEMBERS_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "placement group "
                             + group.id()
                             + " has "
@@ -222,15 +180,17 @@ final class GroupRules {
         return step.applied(step.state().withGroup(next(step, group, members)));
     }
 
-    private static Result move(Step step, PgConfig group, ProcessId proposer, DeviceId device) {
+    static Result moveReplica(Step step, ClusterCommand.MoveReplica command) {
+        ProcessId proposer = command.member();
+        DeviceId device = command.device();
+        PgConfig group = current(step, command.pg(), command.expectedEpoch(), proposer);
         Member member = group.members().get(proposer.node());
         NodeRecord node = step.state().nodes().get(proposer.node());
         if (member == null
                 || node == null
                 || !group.isMember(proposer)
                 || !(node.devices().contains(device) || member.device().equals(device))) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "placement group %s: %s is not a member, or has no device %s; reload the state and try again"
                             .formatted(group.id(), proposer, device));
         }
@@ -245,25 +205,17 @@ final class GroupRules {
      */
     private static Result handOver(
             Step step, PgConfig group, ProcessId proposer, Change.HandOver change) {
-        if (!group.isPrimary(proposer)) {
-            return notPrimary(step, group, proposer);
-        }
+        requirePrimary(group, proposer);
         Member heir = group.members().get(change.to());
         if (heir == null || change.to().equals(group.primary())) {
-            return step.rejected(
-                    Reason.INVALID,
-                    "placement group "
-                            + group.id()
-                            + ": "
+            throw Rejection.invalid(
+                    subject(group)
                             + change.to()
                             + " is not one of its secondaries; hand over to a secondary");
         }
         if (!step.state().isRegistered(heir.process())) {
-            return step.rejected(
-                    Reason.STALE,
-                    "placement group "
-                            + group.id()
-                            + ": "
+            throw Rejection.stale(
+                    subject(group)
                             + heir.process()
                             + " has been replaced by another process; remove it first");
         }
@@ -279,11 +231,9 @@ final class GroupRules {
     private static Result takeOver(
             Step step, PgConfig group, ProcessId proposer, SortedMap<NodeId, Member> members) {
         if (!group.isMember(proposer) || group.isPrimary(proposer)) {
-            return step.rejected(
-                    Reason.STALE,
-                    "placement group "
-                            + group.id()
-                            + ": only a secondary can take over, and "
+            throw Rejection.stale(
+                    subject(group)
+                            + "only a secondary can take over, and "
                             + proposer
                             + " is not one");
         }
@@ -299,21 +249,15 @@ final class GroupRules {
     private static Result lead(Step step, PgConfig group, ProcessId proposer, boolean isAlone) {
         Member configured = group.members().get(proposer.node());
         if (configured == null) {
-            return step.rejected(
-                    Reason.STALE,
-                    "placement group "
-                            + group.id()
-                            + ": "
+            throw Rejection.stale(
+                    subject(group)
                             + proposer.node()
                             + " was not a member of its last configuration; join as a learner");
         }
         TreeMap<NodeId, Member> members = returned(step.state(), group.members());
         if (!members.containsKey(proposer.node())) {
-            return step.rejected(
-                    Reason.STALE,
-                    "placement group "
-                            + group.id()
-                            + ": "
+            throw Rejection.stale(
+                    subject(group)
                             + proposer
                             + (configured.incarnation() == proposer.incarnation()
                                     ? " is still a member; request a takeover instead"
@@ -327,7 +271,7 @@ final class GroupRules {
         }
         String problem = CachedWrites.whyNotLead(step.state(), group, proposer.node());
         if (problem != null) {
-            return step.rejected(Reason.STALE, "placement group " + group.id() + ": " + problem);
+            throw Rejection.stale(subject(group) + problem);
         }
         return step.applied(
                 step.state()
@@ -375,13 +319,17 @@ final class GroupRules {
                 .build();
     }
 
-    private static Result notPrimary(Step step, PgConfig group, ProcessId proposer) {
-        return step.rejected(
-                Reason.STALE,
-                "placement group "
-                        + group.id()
-                        + ": only its primary adds and removes members, and "
-                        + proposer
-                        + " is not");
+    private static void requirePrimary(PgConfig group, ProcessId proposer) {
+        if (!group.isPrimary(proposer)) {
+            throw Rejection.stale(
+                    subject(group)
+                            + "only its primary adds and removes members, and "
+                            + proposer
+                            + " is not");
+        }
+    }
+
+    private static String subject(PgConfig group) {
+        return "placement group " + group.id() + ": ";
     }
 }

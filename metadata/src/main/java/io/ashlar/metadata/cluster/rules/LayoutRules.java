@@ -10,9 +10,8 @@ import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -33,7 +32,7 @@ public final class LayoutRules {
         Command plain = command.announce().registration();
         NodeRecord node = command.announce().record();
         if (!traits.site().isEmpty() && !Names.isName(traits.site())) {
-            return badSite(step, traits.site());
+            throw badSite(traits.site());
         }
         boolean hasStorage =
                 !node.devices().isEmpty()
@@ -41,8 +40,7 @@ public final class LayoutRules {
                         || node.hasNvme();
         if (!node.devices().containsAll(traits.classes().keySet())
                 || (traits.isWitness() && hasStorage)) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     node.id()
                             + " reports devices or portals that do not fit its traits; correct its configuration");
         }
@@ -53,37 +51,30 @@ public final class LayoutRules {
         Result result =
                 step.apply(new ClusterCommand.Announce(described, command.announce().build()));
         NodeRecord registered = result.state().nodes().get(node.id());
-        return result.outcome() instanceof Outcome.Applied && registered != null
+        return registered != null
                 ? step.applied(result.state().withNode(registered.with(traits)))
                 : result;
     }
 
     static Result setSite(Step step, ClusterCommand.SetNodeSite command) {
-        NodeRecord node = step.state().nodes().get(command.node());
-        if (node == null) {
-            return NodeRules.noNode(step, command.node());
-        }
+        NodeRecord node = step.node(command.node());
         if (!command.site().isEmpty() && !Names.isName(command.site())) {
-            return badSite(step, command.site());
+            throw badSite(command.site());
         }
         return step.applied(
                 step.state().withNode(node.with(node.settings().withSite(command.site()))));
     }
 
-    private static Result badSite(Step step, String site) {
-        return step.rejected(
-                Reason.INVALID,
+    private static Rejection badSite(String site) {
+        return Rejection.invalid(
                 "site " + Names.quoted(site) + " is not a valid name; " + Names.NAME_RULE);
     }
 
     /** Also forgets the classes of devices that the node no longer has, which bounds the map. */
     static Result setClass(Step step, ClusterCommand.SetDeviceClass command) {
-        NodeRecord node = step.state().nodes().get(command.node());
-        if (node == null) {
-            return NodeRules.noNode(step, command.node());
-        }
+        NodeRecord node = step.node(command.node());
         if (!node.devices().contains(command.device())) {
-            return NodeRules.noDevice(step, node.id(), command.device());
+            throw NodeRules.noDevice(node.id(), command.device());
         }
         TreeMap<DeviceId, DeviceClass> classes = new TreeMap<>(node.settings().classes());
         classes.keySet().retainAll(node.devices());
@@ -92,30 +83,17 @@ public final class LayoutRules {
     }
 
     static Result setLayout(Step step, ClusterCommand.SetLayout command) {
-        int id = command.replicas().pool();
-        Pool pool = step.state().pools().get(id);
-        return pool == null
-                ? Refusals.noPool(step, id)
-                : onlyIfApplied(
-                        step,
-                        ReplicaCountRules.set(
-                                step.on(
-                                        step.state()
-                                                .withPool(pool.with(command.layout()), List.of())),
-                                command.replicas()));
-    }
-
-    private static Result onlyIfApplied(Step step, Result result) {
-        return result.outcome() instanceof Outcome.Rejected rejected
-                ? step.rejected(rejected.reason(), rejected.message())
-                : result;
+        Pool pool = step.pool(command.replicas().pool()).with(command.layout());
+        return ReplicaCountRules.set(
+                step.on(step.state().withPool(pool, List.of())), command.replicas());
     }
 
     static Result prefer(Step step, ClusterCommand.PreferSite command) {
         ControlState state = step.state();
-        return command.site().isEmpty() || Topology.sites(state).contains(command.site())
-                ? step.applied(state.withSites(state.sites().withPreferred(command.site())))
-                : Refusals.noSite(step, command.site());
+        if (!command.site().isEmpty() && !Topology.sites(state).contains(command.site())) {
+            throw Refusals.noSite(command.site());
+        }
+        return step.applied(state.withSites(state.sites().withPreferred(command.site())));
     }
 
     /**
@@ -123,16 +101,14 @@ public final class LayoutRules {
      * layout was already unsatisfiable blocks only changes of its own layout and replicas.
      */
     static Result keepingLayouts(Step step, Result result) {
-        if (result.outcome() instanceof Outcome.Applied) {
-            for (Pool pool : result.state().pools().values()) {
-                Pool former = step.state().pools().get(pool.id());
-                String problem = problem(result.state(), pool);
-                if (problem != null
-                        && (former == null
-                                || problem(step.state(), former) == null
-                                || !hasSameShape(former, pool))) {
-                    return step.rejected(Reason.INVALID, "pool " + pool.name() + " " + problem);
-                }
+        for (Pool pool : result.state().pools().values()) {
+            Pool former = step.state().pools().get(pool.id());
+            String problem = problem(result.state(), pool);
+            if (problem != null
+                    && (former == null
+                            || problem(step.state(), former) == null
+                            || !hasSameShape(former, pool))) {
+                throw Rejection.invalid("pool " + pool.name() + " " + problem);
             }
         }
         return result;

@@ -11,7 +11,8 @@ import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.jobs.rules.JobRules;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -32,8 +33,7 @@ final class NodeRules {
         ControlState state = step.state();
         UUID id = command.clusterId();
         if (id.getMostSignificantBits() == 0 && id.getLeastSignificantBits() == 0) {
-            return step.rejected(
-                    Reason.INVALID, "the zero UUID cannot name a cluster; generate a random one");
+            throw Rejection.invalid("the zero UUID cannot name a cluster; generate a random one");
         }
         if (!state.isInitialized()) {
             return step.applied(state.withClusterId(id));
@@ -41,8 +41,7 @@ final class NodeRules {
         if (state.clusterId().equals(id)) {
             return step.applied(state);
         }
-        return step.rejected(
-                Reason.EXISTS,
+        throw Rejection.exists(
                 "this is cluster "
                         + state.clusterId()
                         + ", not "
@@ -61,27 +60,20 @@ final class NodeRules {
         NodeRecord node = command.node();
         NodeRecord known = state.nodes().get(node.id());
         if (known == null && state.nodes().size() >= Limits.NODES_MAX) {
-            return step.rejected(
-                    Reason.INVALID, "the cluster has " + Limits.NODES_MAX + " nodes already");
+            throw Rejection.invalid("the cluster has " + Limits.NODES_MAX + " nodes already");
         }
         if (!Names.isName(node.configuredDomain())) {
-            return step.rejected(
-                    Reason.INVALID, node.id() + ": " + noDomain(node.configuredDomain()));
+            throw Rejection.invalid(node.id() + ": " + noDomain(node.configuredDomain()));
         }
         if (known != null && known.isWitness() != node.isWitness()) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "%s is registered as a %s, and cannot change that; correct 'witness' in its configuration, or join with a new id"
                             .formatted(node.id(), known.isWitness() ? "witness" : "server"));
         }
-        Optional<String> problem = addressProblem(node);
-        if (problem.isPresent()) {
-            return step.rejected(Reason.INVALID, problem.get());
-        }
+        checkAddresses(node);
         List<DeviceId> devices = node.devices();
         if (devices.size() > Limits.DEVICES_PER_NODE_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     node.id()
                             + " lists more than "
                             + Limits.DEVICES_PER_NODE_MAX
@@ -89,8 +81,7 @@ final class NodeRules {
         }
         for (long bytes : node.deviceBytes().values()) {
             if (bytes < 0 || bytes > Limits.DEVICE_BYTES_MAX) {
-                return step.rejected(
-                        Reason.INVALID,
+                throw Rejection.invalid(
                         node.id()
                                 + " reports a device of "
                                 + bytes
@@ -101,8 +92,7 @@ final class NodeRules {
             if (!other.id().equals(node.id())) {
                 for (DeviceId device : devices) {
                     if (other.devices().contains(device)) {
-                        return step.rejected(
-                                Reason.EXISTS,
+                        throw Rejection.exists(
                                 "device "
                                         + device
                                         + " of "
@@ -132,37 +122,29 @@ final class NodeRules {
 
     static Result reportDivergence(Step step, ClusterCommand.ReportDivergence command) {
         ControlState state = step.state();
-        return state.nodes().containsKey(command.node())
-                ? step.applied(
-                        state.withHistory(state.history().withDiverged(command.node(), true)))
-                : noNode(step, command.node());
+        NodeId node = step.node(command.node()).id();
+        return step.applied(state.withHistory(state.history().withDiverged(node, true)));
     }
 
     static Result setRdmaPortals(Step step, ClusterCommand.SetRdmaPortals command) {
         NodeRecord known = step.state().nodes().get(command.process().node());
         if (known == null || !known.process().equals(command.process())) {
-            return step.rejected(
-                    Reason.NOT_FOUND, command.process() + " is not registered; restart the node");
+            throw Rejection.notFound(command.process() + " is not registered; restart the node");
         }
         NodeRecord node = known.withRdmaPortals(command.portals());
-        return addressProblem(node)
-                .map(problem -> step.rejected(Reason.INVALID, problem))
-                .orElseGet(() -> step.applied(step.state().withNode(node)));
+        checkAddresses(node);
+        return step.applied(step.state().withNode(node));
     }
 
     static Result claimControllerRange(Step step, ClusterCommand.ClaimControllerRange command) {
         ControlState state = step.state();
-        NodeRecord node = state.nodes().get(command.node());
-        if (node == null) {
-            return noNode(step, command.node());
-        }
+        NodeRecord node = step.node(command.node());
         if (ControllerRanges.of(state, node.id()).isPresent()) {
             return step.applied(state);
         }
         OptionalInt range = ControllerRanges.free(state);
         if (range.isEmpty()) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     "other nodes have all "
                             + ControllerRanges.COUNT
                             + " ranges of NVMe controller ids; remove one");
@@ -173,8 +155,7 @@ final class NodeRules {
     static Result returnNode(Step step, ClusterCommand.ReturnNode command) {
         NodeRecord node = command.node();
         if (!step.state().nodes().containsKey(node.id())) {
-            return step.rejected(
-                    Reason.NOT_FOUND,
+            throw Rejection.notFound(
                     node.id()
                             + " was removed from the cluster; to rejoin, empty its metadata and"
                             + " data directories first");
@@ -183,10 +164,7 @@ final class NodeRules {
     }
 
     static Result setAdminState(Step step, ClusterCommand.SetAdminState command) {
-        NodeRecord node = step.state().nodes().get(command.node());
-        if (node == null) {
-            return noNode(step, command.node());
-        }
+        NodeRecord node = step.node(command.node());
         NodeRecord plain = withHeir(node, Optional.empty());
         Step named = step.on(step.state().withNode(plain));
         return switch (command.state()) {
@@ -200,16 +178,12 @@ final class NodeRules {
     }
 
     static Result replace(Step step, ClusterCommand.ReplaceNode command) {
-        NodeRecord node = step.state().nodes().get(command.node());
-        NodeRecord heir = step.state().nodes().get(command.heir());
-        if (node == null || heir == null) {
-            return noNode(step, node == null ? command.node() : command.heir());
-        }
+        NodeRecord node = step.node(command.node());
+        NodeRecord heir = step.node(command.heir());
         if (node.id().equals(heir.id())
                 || heir.adminState() != NodeRecord.AdminState.ACTIVE
                 || heir.devices().isEmpty()) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     heir.id()
                             + " cannot take the place of "
                             + node.id()
@@ -221,14 +195,10 @@ final class NodeRules {
     }
 
     static Result set(Step step, ClusterCommand.SetNode command) {
-        NodeRecord node = step.state().nodes().get(command.node());
-        if (node == null) {
-            return noNode(step, command.node());
-        }
+        NodeRecord node = step.node(command.node());
         int weight = command.weight().orElse(node.settings().weight());
         if (weight < 0 || weight > Limits.WEIGHT_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "weight "
                             + weight
                             + " is not between 1 and "
@@ -238,7 +208,7 @@ final class NodeRules {
         }
         String domain = command.failureDomain().orElse(node.settings().failureDomain());
         if (!domain.isEmpty() && !Names.isName(domain)) {
-            return step.rejected(Reason.INVALID, node.id() + ": " + noDomain(domain));
+            throw Rejection.invalid(node.id() + ": " + noDomain(domain));
         }
         NodeRecord.Settings settings = node.settings().withWeightAndDomain(weight, domain);
         return step.applied(step.state().withNode(node.with(node.adminState(), settings)));
@@ -246,12 +216,9 @@ final class NodeRules {
 
     /** Also forgets draining devices that the node no longer has, which bounds the set. */
     static Result drainDevice(Step step, ClusterCommand.DrainDevice command) {
-        NodeRecord node = step.state().nodes().get(command.node());
-        if (node == null) {
-            return noNode(step, command.node());
-        }
+        NodeRecord node = step.node(command.node());
         if (!node.devices().contains(command.device())) {
-            return noDevice(step, node.id(), command.device());
+            throw noDevice(node.id(), command.device());
         }
         TreeSet<DeviceId> draining = new TreeSet<>(node.settings().drainingDevices());
         draining.retainAll(node.devices());
@@ -260,8 +227,7 @@ final class NodeRules {
             draining.add(command.device());
         }
         if (draining.containsAll(node.devices())) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "%s has no other device for these replicas; add a disk to it, or drain the whole node"
                             .formatted(node.id()));
         }
@@ -272,12 +238,10 @@ final class NodeRules {
         ControlState state = step.state();
         int count = command.count();
         if (!Administration.isVoterCount(count)) {
-            return step.rejected(
-                    Reason.INVALID, count + " is not a number of voters; use 1, 3, 5 or 7");
+            throw Rejection.invalid(count + " is not a number of voters; use 1, 3, 5 or 7");
         }
         if (count > state.nodes().size()) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     count
                             + " voters need as many nodes, and there are "
                             + state.nodes().size()
@@ -290,17 +254,10 @@ final class NodeRules {
         return "failure domain " + Names.quoted(label) + " is not a valid name; " + Names.NAME_RULE;
     }
 
-    static Result noDevice(Step step, NodeId node, DeviceId device) {
-        return step.rejected(
-                Reason.NOT_FOUND,
+    static Rejection noDevice(NodeId node, DeviceId device) {
+        return Rejection.notFound(
                 "%s has no working device %s; 'ashlar node show' lists its devices"
                         .formatted(node, device));
-    }
-
-    static Result noNode(Step step, NodeId node) {
-        return step.rejected(
-                Reason.NOT_FOUND,
-                "there is no " + node + "; list the nodes and correct the id, or start it first");
     }
 
     /**
@@ -312,7 +269,7 @@ final class NodeRules {
         ControlState state = step.state();
         // A node that joined and never started has only a key.
         if (!state.nodes().containsKey(node) && !state.access().nodeKeys().containsKey(node)) {
-            return noNode(step, node);
+            throw Refusals.noNode(node);
         }
         long held = 0;
         for (PgConfig group : state.placementGroups().values()) {
@@ -325,8 +282,7 @@ final class NodeRules {
                         .filter(volume -> volume.owner().node().equals(node))
                         .count();
         if (held > 0 || owned > 0) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     node
                             + " still has "
                             + held
@@ -339,8 +295,7 @@ final class NodeRules {
         }
         for (Pool pool : state.pools().values()) {
             if (pool.coding().holdsOn(node) && !discardsFragments) {
-                return step.rejected(
-                        Reason.IN_USE,
+                throw Rejection.inUse(
                         "%s may still have fragments of pool %s; drain it first, and remove it when it is empty"
                                 .formatted(node, pool.name()));
             }
@@ -351,14 +306,14 @@ final class NodeRules {
         return step.applied(state.withoutNode(node));
     }
 
-    private static Optional<String> addressProblem(NodeRecord node) {
+    private static void checkAddresses(NodeRecord node) {
         Addresses addresses = node.addresses();
         if (Stream.of(
                         addresses.iscsiPortals(),
                         addresses.nvmePortals(),
                         addresses.nvmeRdmaPortals())
                 .anyMatch(portals -> portals.size() > Limits.PORTALS_MAX)) {
-            return Optional.of(
+            throw Rejection.invalid(
                     node.id()
                             + " lists more than "
                             + Limits.PORTALS_MAX
@@ -372,9 +327,11 @@ final class NodeRules {
                 List.of(addresses.data(), addresses.liveness(), addresses.raft(), addresses.api()));
         all.addAll(addresses.nvmePortals());
         all.addAll(addresses.nvmeRdmaPortals());
-        return all.stream()
-                .filter(address -> !Names.isWord(address, Limits.ADDRESS_MAX))
-                .findFirst()
-                .map(bad -> node.id() + ": " + Names.quoted(bad) + " is not a host:port address");
+        for (String address : all) {
+            if (!Names.isWord(address, Limits.ADDRESS_MAX)) {
+                throw Rejection.invalid(
+                        node.id() + ": " + Names.quoted(address) + " is not a host:port address");
+            }
+        }
     }
 }

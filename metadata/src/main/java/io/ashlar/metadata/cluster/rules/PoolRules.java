@@ -12,8 +12,7 @@ import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.PoolLayout;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome.Reason;
-import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -21,6 +20,7 @@ import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -34,23 +34,17 @@ final class PoolRules {
         ControlState state = step.state();
         String name = command.name();
         if (!state.isInitialized()) {
-            return step.rejected(
-                    Reason.STALE, "the cluster has no identity yet; initialize it first");
+            throw Rejection.stale("the cluster has no identity yet; initialize it first");
         }
         if (!Names.isName(name)) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "pool name " + Names.quoted(name) + " is not allowed; " + Names.NAME_RULE);
         }
         if (state.poolNamed(name).isPresent()) {
-            return step.rejected(
-                    Reason.EXISTS, "pool " + name + " exists already; choose another name");
+            throw Rejection.exists("pool " + name + " exists already; choose another name");
         }
         int pgCount = command.groups().size();
-        String excess = sizeProblem(state, command);
-        if (excess != null) {
-            return step.rejected(Reason.INVALID, "pool " + name + excess);
-        }
+        Rejection.requireValid("pool " + name, sizeProblem(state, command));
         int id = state.nextPoolId();
         DeviceChoice devices = new DeviceChoice(state);
         List<PgConfig> groups = new ArrayList<>(pgCount);
@@ -58,17 +52,15 @@ final class PoolRules {
             PgId pg = new PgId(id, groups.size());
             SortedSet<NodeId> targets = placement.targets();
             String problem =
-                    targetsProblem(
-                            state, targets, targets, command.inSyncMin(), command.replicas());
-            if (problem == null) {
-                problem = newTargetProblem(state, targets, layout);
-            }
-            if (problem == null && !targets.contains(placement.primary())) {
-                problem = "primary " + placement.primary() + " is not one of its targets";
-            }
+                    problem(
+                            state,
+                            placement,
+                            targets,
+                            command.inSyncMin(),
+                            command.replicas(),
+                            layout);
             if (problem != null) {
-                return step.rejected(
-                        Reason.INVALID,
+                throw Rejection.invalid(
                         "placement group "
                                 + pg
                                 + " of pool "
@@ -144,10 +136,7 @@ final class PoolRules {
     }
 
     static Result compress(Step step, ClusterCommand.CompressPool command) {
-        Pool pool = step.state().pools().get(command.pool());
-        if (pool == null) {
-            return Refusals.noPool(step, command.pool());
-        }
+        Pool pool = step.pool(command.pool());
         return step.applied(step.state().withPool(pool.with(command.compression()), List.of()));
     }
 
@@ -156,15 +145,11 @@ final class PoolRules {
      */
     static Result delete(Step step, ClusterCommand.DeletePool command) {
         ControlState state = step.state();
-        Pool pool = state.pools().get(command.pool());
-        if (pool == null) {
-            return Refusals.noPool(step, command.pool());
-        }
+        Pool pool = step.pool(command.pool());
         for (VolumeRecord volume : state.volumes().values()) {
             if (PoolMoves.mayBeIn(state, volume, pool.id())) {
                 if (volume.isDeleted()) {
-                    return step.rejected(
-                            Reason.IN_USE,
+                    throw Rejection.inUse(
                             "pool "
                                     + pool.name()
                                     + ": the deleted volume "
@@ -180,14 +165,12 @@ final class PoolRules {
                                         ? "is in it; move it with 'ashlar volume"
                                                 + " move-pool', or delete it"
                                         : "is being moved there; let that job end, or cancel it";
-                return step.rejected(
-                        Reason.IN_USE,
+                throw Rejection.inUse(
                         "pool " + pool.name() + ": volume " + volume.name() + " " + remedy);
             }
         }
         if (state.pools().size() == 1) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     "pool " + pool.name() + " is the only one; create another one first");
         }
         return step.applied(
@@ -200,11 +183,10 @@ final class PoolRules {
         PgConfig group = state.placementGroups().get(command.pg());
         Pool pool = state.pools().get(command.pg().pool());
         if (group == null || pool == null) {
-            return step.rejected(Reason.NOT_FOUND, "there is no placement group " + command.pg());
+            throw Rejection.notFound("there is no placement group " + command.pg());
         }
         if (!group.placement().equals(command.expected())) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "placement group "
                             + command.pg()
                             + " is planned for "
@@ -216,16 +198,9 @@ final class PoolRules {
         SortedSet<NodeId> targets = command.wanted().targets();
         SortedSet<NodeId> added = new TreeSet<>(targets);
         added.removeAll(group.targets());
-        String problem = targetsProblem(state, targets, added, 1, pool.replicas());
-        if (problem == null) {
-            problem = newTargetProblem(state, added, pool.layout());
-        }
-        if (problem == null && !targets.contains(command.wanted().primary())) {
-            problem = "primary " + command.wanted().primary() + " is not one of its targets";
-        }
+        String problem = problem(state, command.wanted(), added, 1, pool.replicas(), pool.layout());
         if (problem != null) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "placement group " + command.pg() + ": " + problem + "; plan again");
         }
         // The configuration is as it was: its epoch and index stay.
@@ -242,15 +217,17 @@ final class PoolRules {
     }
 
     /**
-     * What is wrong with a set of targets, or null. Two existing targets may share a failure
-     * domain: an administrator has renamed it, and there may be no other place for either.
+     * What is wrong with a placement, or null. Two existing targets may share a failure domain: an
+     * administrator has renamed it, and there may be no other place for either.
      */
-    private static @Nullable String targetsProblem(
+    private static @Nullable String problem(
             ControlState state,
-            SortedSet<NodeId> targets,
+            Placement placement,
             SortedSet<NodeId> added,
             int countMin,
-            int countMax) {
+            int countMax,
+            PoolLayout layout) {
+        SortedSet<NodeId> targets = placement.targets();
         if (targets.size() < countMin || targets.size() > countMax) {
             return targets.size() + " targets, needs " + countMin + " to " + countMax;
         }
@@ -265,11 +242,7 @@ final class PoolRules {
                 return "two targets are in failure domain " + node.failureDomain();
             }
         }
-        return null;
-    }
 
-    private static @Nullable String newTargetProblem(
-            ControlState state, SortedSet<NodeId> added, PoolLayout layout) {
         for (NodeId target : added) {
             NodeRecord node = node(state, target);
             if (!layout.accepts(node)) {
@@ -281,16 +254,14 @@ final class PoolRules {
                 return target + " is cordoned";
             }
         }
-        return null;
+        return targets.contains(placement.primary())
+                ? null
+                : "primary " + placement.primary() + " is not one of its targets";
     }
 
     /** A node whose existence was already checked. */
     private static NodeRecord node(ControlState state, NodeId id) {
-        NodeRecord node = state.nodes().get(id);
-        if (node == null) {
-            throw new IllegalStateException(id + " is not registered");
-        }
-        return node;
+        return Objects.requireNonNull(state.nodes().get(id));
     }
 
     /**

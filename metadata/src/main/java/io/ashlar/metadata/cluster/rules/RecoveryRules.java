@@ -2,7 +2,7 @@ package io.ashlar.metadata.cluster.rules;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.ClusterCommand;
-import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -17,8 +17,7 @@ final class RecoveryRules {
         ControlState state = step.state();
         for (VolumeId volume : command.volumes()) {
             if (!state.recovery().holds(volume)) {
-                return step.rejected(
-                        Reason.NOT_FOUND,
+                throw Rejection.notFound(
                         state.nameOf(volume)
                                 + " is not held; 'ashlar recovery show' lists those that are");
             }
@@ -30,8 +29,7 @@ final class RecoveryRules {
         ControlState state = step.state();
         List<VolumeRecord> held = state.recovery().heldVolumes(state);
         if (!held.isEmpty()) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     "volume "
                             + held.getFirst().name()
                             + " is still held; release or delete each volume that 'ashlar recovery show' lists");

@@ -4,8 +4,7 @@ import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.model.Limits;
-import io.ashlar.metadata.model.Outcome.Reason;
-import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -16,15 +15,11 @@ public final class ReplicaCountRules {
     private ReplicaCountRules() {}
 
     static Result set(Step step, ClusterCommand.SetReplicas command) {
-        Pool pool = step.state().pools().get(command.pool());
-        if (pool == null) {
-            return Refusals.noPool(step, command.pool());
-        }
+        Pool pool = step.pool(command.pool());
         int replicas = command.replicas();
         int wanted = command.inSyncMin();
         if (replicas > Limits.REPLICAS_MAX || wanted < 1 || wanted > replicas) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "pool "
                             + pool.name()
                             + " with "
@@ -40,8 +35,7 @@ public final class ReplicaCountRules {
     }
 
     static Result raiseMinimum(Step step, ClusterCommand.RaiseInSyncMin command) {
-        Pool pool = step.state().pools().get(command.pool());
-        return pool == null ? Refusals.noPool(step, command.pool()) : withMinimum(step, pool);
+        return withMinimum(step, step.pool(command.pool()));
     }
 
     private static Result withMinimum(Step step, Pool pool) {

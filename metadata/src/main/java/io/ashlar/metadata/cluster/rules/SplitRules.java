@@ -10,8 +10,7 @@ import io.ashlar.metadata.jobs.JobBoard;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.model.Limits;
-import io.ashlar.metadata.model.Outcome.Reason;
-import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -26,10 +25,7 @@ public final class SplitRules {
 
     static Result split(Step step, ClusterCommand.SplitPool command) {
         ControlState state = step.state();
-        Pool pool = state.pools().get(command.pool());
-        if (pool == null) {
-            return Refusals.noPool(step, command.pool());
-        }
+        Pool pool = step.pool(command.pool());
         int groups = command.groups();
         if (groups == pool.pgCount()) {
             return step.applied(state);
@@ -37,8 +33,7 @@ public final class SplitRules {
         if (groups < pool.pgCount()
                 || Integer.bitCount(groups) != 1
                 || groups > countMax(state, pool)) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "pool "
                             + pool.name()
                             + " has "
@@ -48,8 +43,7 @@ public final class SplitRules {
         }
         Optional<String> obstacle = obstacle(state, pool);
         if (obstacle.isPresent()) {
-            return step.rejected(
-                    Reason.IN_USE, "pool " + pool.name() + " cannot be split " + obstacle.get());
+            throw Rejection.inUse("pool " + pool.name() + " cannot be split " + obstacle.get());
         }
         PoolCoding coding =
                 pool.coding()

@@ -7,6 +7,7 @@ import io.ashlar.metadata.jobs.rules.VolumeJobs;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -47,12 +48,9 @@ public final class UpgradeRules {
         // Until it is founded, a cluster may still be below the oldest version of its nodes.
         if (versions.active() > command.build().newestFormat()
                 || (step.state().isFounded() && !command.build().supports(versions.active()))) {
-            return step.rejected(Reason.VERSION, command.build().refusal(versions.active()));
+            throw new Rejection(Reason.VERSION, command.build().refusal(versions.active()));
         }
         Result result = step.apply(command.registration());
-        if (!(result.outcome() instanceof Outcome.Applied)) {
-            return result;
-        }
         return step.applied(
                 result.state().withVersions(versions.withBuild(command.node(), command.build())));
     }
@@ -64,11 +62,11 @@ public final class UpgradeRules {
             return step.applied(state);
         }
         if (state.nodes().isEmpty()) {
-            return step.rejected(Reason.VERSION, "no node has registered; start the nodes first");
+            throw new Rejection(Reason.VERSION, "no node has registered; start the nodes first");
         }
         List<NodeId> lacking = versions.lacking(command.format(), state.nodes().keySet());
         if (!lacking.isEmpty()) {
-            return step.rejected(
+            throw new Rejection(
                     Reason.VERSION,
                     "format version "
                             + command.format()

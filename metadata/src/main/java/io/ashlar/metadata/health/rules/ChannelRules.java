@@ -3,8 +3,8 @@ package io.ashlar.metadata.health.rules;
 import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.health.NotificationChannel;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import java.util.List;
@@ -22,8 +22,7 @@ final class ChannelRules {
         if (!Optional.ofNullable(former)
                 .map(NotificationChannel::settings)
                 .equals(command.expected())) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "channel " + Names.quoted(name) + " was changed meanwhile; repeat the request");
         }
         NotificationChannel channel = command.channel().orElse(null);
@@ -31,13 +30,11 @@ final class ChannelRules {
             return applied(step, SortedMaps.without(all, name));
         }
         if (!Names.isName(name) || !name.equals(channel.name())) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     Names.quoted(name) + " is not a valid name; " + Names.NAME_RULE);
         }
         if (former == null && all.size() >= NotificationChannel.COUNT_MAX) {
-            return step.rejected(
-                    Reason.INVALID, "there are " + all.size() + " channels; remove one");
+            throw Rejection.invalid("there are " + all.size() + " channels; remove one");
         }
         return applied(
                 step,
@@ -50,18 +47,18 @@ final class ChannelRules {
     static Result note(Step step, HealthCommand.NoteDelivery command) {
         SortedMap<String, NotificationChannel> all = step.state().administration().channels();
         NotificationChannel channel = all.get(command.channel());
-        return channel == null
-                ? step.rejected(
-                        Reason.NOT_FOUND,
-                        "there is no channel "
-                                + Names.quoted(command.channel())
-                                + "; list them with 'ashlar notify list'")
-                : applied(
-                        step,
-                        SortedMaps.with(
-                                all,
-                                channel.name(),
-                                channel.withDelivery(command.announced(), command.error())));
+        if (channel == null) {
+            throw Rejection.notFound(
+                    "there is no channel "
+                            + Names.quoted(command.channel())
+                            + "; list them with 'ashlar notify list'");
+        }
+        return applied(
+                step,
+                SortedMaps.with(
+                        all,
+                        channel.name(),
+                        channel.withDelivery(command.announced(), command.error())));
     }
 
     private static Result applied(Step step, SortedMap<String, NotificationChannel> channels) {

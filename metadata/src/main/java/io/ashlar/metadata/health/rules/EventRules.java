@@ -5,7 +5,7 @@ import io.ashlar.metadata.health.ClusterEvent;
 import io.ashlar.metadata.health.EventLog;
 import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.model.Limits;
-import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 
@@ -17,8 +17,7 @@ final class EventRules {
         if (command.millis() <= 0
                 || command.present().size() > Limits.OPEN_EVENTS_MAX
                 || !command.present().stream().allMatch(EventRules::isValid)) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "the conditions exceed the event log's limits; report this as a bug");
         }
         Administration before = step.state().administration();

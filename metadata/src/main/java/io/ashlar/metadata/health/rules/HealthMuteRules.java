@@ -5,7 +5,7 @@ import io.ashlar.metadata.health.HealthCommand;
 import io.ashlar.metadata.health.HealthMute;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import java.util.ArrayList;
@@ -29,8 +29,7 @@ public final class HealthMuteRules {
         if (mute.code().isEmpty()
                 || !Names.isWord(mute.code(), Limits.NAME_MAX)
                 || !Names.isWord(mute.subject(), Limits.HEALTH_SUBJECT_MAX)) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "this is not a health code and subject; copy them from 'ashlar health'");
         }
         Administration administration = step.state().administration();
@@ -42,16 +41,14 @@ public final class HealthMuteRules {
         if (mute.isActive(command.nowMillis())) {
             mutes.add(mute);
         } else if (!existed) {
-            return step.rejected(
-                    Reason.NOT_FOUND,
+            throw Rejection.notFound(
                     "%s has no mute for %s; 'ashlar health' lists the mutes"
                             .formatted(
                                     mute.code(),
                                     mute.subject().isEmpty() ? "all subjects" : mute.subject()));
         }
         if (mutes.size() > Limits.HEALTH_MUTES_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "there are "
                             + Limits.HEALTH_MUTES_MAX
                             + " mutes already; remove some, or mute the code for all subjects");

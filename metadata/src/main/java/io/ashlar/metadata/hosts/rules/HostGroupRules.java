@@ -6,8 +6,7 @@ import io.ashlar.metadata.hosts.HostGroup;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome.Reason;
-import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -32,15 +31,13 @@ public final class HostGroupRules {
         ControlState state = step.state();
         String name = command.group();
         if (!state.projects().admits(name)) {
-            return step.rejected(
-                    Reason.INVALID, "host group " + Names.quoted(name) + ": " + Names.NAME_RULE);
+            throw Rejection.invalid("host group " + Names.quoted(name) + ": " + Names.NAME_RULE);
         }
         if (state.hostGroups().containsKey(name)) {
             return step.applied(state);
         }
         if (state.hostGroups().size() >= Limits.HOST_GROUPS_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "the cluster has "
                             + Limits.HOST_GROUPS_MAX
                             + " host groups already; delete one");
@@ -52,13 +49,9 @@ public final class HostGroupRules {
 
     static Result delete(Step step, HostCommand.DeleteHostGroup command) {
         ControlState state = step.state();
-        HostGroup group = state.hostGroups().get(command.group());
-        if (group == null) {
-            return unknown(step, command.group());
-        }
+        HostGroup group = group(state, command.group());
         if (!group.volumes().isEmpty()) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     "host group "
                             + group.name()
                             + " still has "
@@ -73,34 +66,25 @@ public final class HostGroupRules {
     static Result join(Step step, HostCommand.JoinHostGroup command) {
         ControlState state = step.state();
         String host = command.host();
-        HostGroup group = state.hostGroups().get(command.group());
-        if (group == null) {
-            return unknown(step, command.group());
-        }
-        if (!state.hosts().containsKey(host)) {
-            return HostRules.unknownHost(step, host);
-        }
+        HostGroup group = group(state, command.group());
+        step.host(host);
         if (group.hosts().contains(host)) {
             return step.applied(state);
         }
         if (group.hosts().size() >= Limits.HOSTS_PER_HOST_GROUP_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "host group "
                             + group.name()
                             + " has "
                             + Limits.HOSTS_PER_HOST_GROUP_MAX
                             + " hosts already; use another group");
         }
-        if (!HostRules.hasRoomForMappings(state, group.volumes().size())) {
-            return HostRules.tooManyMappings(step);
-        }
+        HostRules.requireRoomForMappings(state, group.volumes().size());
         TreeMap<Integer, Mapping> ofHost = new TreeMap<>(state.ownMappings(host));
         for (var entry : group.volumes().entrySet()) {
             String clash = clash(state, host, entry.getKey(), entry.getValue());
             if (clash != null) {
-                return step.rejected(
-                        Reason.EXISTS,
+                throw Rejection.exists(
                         "host group "
                                 + group.name()
                                 + " maps "
@@ -123,14 +107,10 @@ public final class HostGroupRules {
 
     static Result leave(Step step, HostCommand.LeaveHostGroup command) {
         ControlState state = step.state();
-        HostGroup group = state.hostGroups().get(command.group());
-        if (group == null) {
-            return unknown(step, command.group());
-        }
+        HostGroup group = group(state, command.group());
         TreeSet<String> hosts = new TreeSet<>(group.hosts());
         if (!hosts.remove(command.host())) {
-            return step.rejected(
-                    Reason.NOT_FOUND,
+            throw Rejection.notFound(
                     "host "
                             + Names.quoted(command.host())
                             + " is not in host group "
@@ -147,49 +127,36 @@ public final class HostGroupRules {
 
     public static Result map(Step step, HostCommand.MapVolumeToGroup command) {
         ControlState state = step.state();
-        HostGroup group = state.hostGroups().get(command.group());
-        if (group == null) {
-            return unknown(step, command.group());
-        }
-        VolumeRecord volume = state.volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        Result refusal = HostRules.refusal(step, volume, command.lun());
-        if (refusal != null) {
-            return refusal;
-        }
+        HostGroup group = group(state, command.group());
+        VolumeRecord volume = step.volume(command.volume());
+        HostRules.checkMappable(volume, command.lun());
         for (var entry : group.volumes().entrySet()) {
             if (entry.getValue().equals(volume.id())) {
                 int lun = entry.getKey();
-                return command.lun() == -1 || command.lun() == lun
-                        ? step.applied(state, lun)
-                        : step.rejected(
-                                Reason.EXISTS,
-                                "host group "
-                                        + group.name()
-                                        + " maps volume "
-                                        + volume.name()
-                                        + " as LUN "
-                                        + lun
-                                        + "; unmap it first");
+                if (command.lun() != -1 && command.lun() != lun) {
+                    throw Rejection.exists(
+                            "host group "
+                                    + group.name()
+                                    + " maps volume "
+                                    + volume.name()
+                                    + " as LUN "
+                                    + lun
+                                    + "; unmap it first");
+                }
+                return step.applied(state, lun);
             }
         }
-        if (!HostRules.hasRoomForMappings(state, group.hosts().size() + 1)) {
-            return HostRules.tooManyMappings(step);
-        }
+        HostRules.requireRoomForMappings(state, group.hosts().size() + 1);
         int lun = command.lun() == -1 ? lowestFree(state, group) : command.lun();
         if (lun > Limits.LUN_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "no LUN is free at all hosts of host group "
                             + group.name()
                             + "; unmap a volume first");
         }
         String clash = clash(state, group, lun, volume.id());
         if (clash != null) {
-            return step.rejected(
-                    Reason.EXISTS,
+            throw Rejection.exists(
                     "volume "
                             + volume.name()
                             + " cannot be LUN "
@@ -214,14 +181,10 @@ public final class HostGroupRules {
 
     static Result unmap(Step step, HostCommand.UnmapVolumeFromGroup command) {
         ControlState state = step.state();
-        HostGroup group = state.hostGroups().get(command.group());
-        if (group == null) {
-            return unknown(step, command.group());
-        }
+        HostGroup group = group(state, command.group());
         TreeMap<Integer, VolumeId> volumes = new TreeMap<>(group.volumes());
         if (!volumes.values().removeIf(volume -> volume.equals(command.volume()))) {
-            return step.rejected(
-                    Reason.NOT_FOUND,
+            throw Rejection.notFound(
                     "host group "
                             + group.name()
                             + " has no mapping of "
@@ -308,9 +271,12 @@ public final class HostGroupRules {
         return state.withHostGroups(groups, changed);
     }
 
-    private static Result unknown(Step step, String group) {
-        return step.rejected(
-                Reason.NOT_FOUND,
-                "host group " + Names.quoted(group) + " is not known; create it first");
+    private static HostGroup group(ControlState state, String name) {
+        HostGroup group = state.hostGroups().get(name);
+        if (group == null) {
+            throw Rejection.notFound(
+                    "host group " + Names.quoted(name) + " is not known; create it first");
+        }
+        return group;
     }
 }

@@ -8,10 +8,9 @@ import io.ashlar.metadata.hosts.HostRecord;
 import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -22,7 +21,6 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
@@ -65,8 +63,7 @@ public final class HostRules {
         ControlState state = step.state();
         String host = command.host();
         if (!Names.isHost(host)) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "host "
                             + Names.quoted(host)
                             + " is not an initiator name; use 1 to "
@@ -80,8 +77,7 @@ public final class HostRules {
             return nameOfAnother(step, host);
         }
         if (state.hosts().size() >= Limits.HOSTS_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "the cluster has " + Limits.HOSTS_MAX + " hosts already; delete one");
         }
         return step.applied(state.withHost(new HostRecord(host)));
@@ -89,47 +85,31 @@ public final class HostRules {
 
     static Result setChap(Step step, HostCommand.SetChap command) {
         ControlState state = step.state();
-        HostRecord host = state.hosts().get(command.host());
-        if (host == null) {
-            return unknownHost(step, command.host());
-        }
-        Optional<String> problem = command.chap().flatMap(ChapSecrets::problem);
-        if (problem.isPresent()) {
-            return step.rejected(Reason.INVALID, problem.get());
-        }
+        HostRecord host = step.host(command.host());
+        Rejection.requireValid("", command.chap().flatMap(ChapSecrets::problem).orElse(null));
         return step.applied(state.withHost(host.withClear(command.chap())));
     }
 
     static Result sealChap(Step step, HostCommand.SealChap command) {
         ControlState state = step.state();
-        HostRecord host = state.hosts().get(command.host());
-        return host != null
-                ? step.applied(state.withHost(host.with(command.chap())))
-                : unknownHost(step, command.host());
+        HostRecord host = step.host(command.host());
+        return step.applied(state.withHost(host.with(command.chap())));
     }
 
     static Result resealChap(Step step, HostCommand.ResealChap command) {
         ControlState state = step.state();
-        HostRecord host = state.hosts().get(command.host());
-        if (host == null) {
-            return unknownHost(step, command.host());
-        }
+        HostRecord host = step.host(command.host());
         if (!host.hasSecrets() || !host.sealed().equals(command.expected())) {
-            return step.rejected(
-                    Reason.STALE, "the secrets of host " + host.name() + " were changed meanwhile");
+            throw Rejection.stale("the secrets of host " + host.name() + " were changed meanwhile");
         }
         return step.applied(state.withHost(host.with(command.chap())));
     }
 
     static Result setNvmeKeys(Step step, HostCommand.SetNvmeKeys command) {
         ControlState state = step.state();
-        HostRecord host = state.hosts().get(command.host());
-        if (host == null) {
-            return unknownHost(step, command.host());
-        }
+        HostRecord host = step.host(command.host());
         if (!host.nvme().equals(command.expected())) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "the NVMe keys of host " + host.name() + " were changed meanwhile; try again");
         }
         return step.applied(state.withHost(host.with(command.keys())));
@@ -138,9 +118,7 @@ public final class HostRules {
     static Result setNqn(Step step, HostCommand.SetNqn command) {
         ControlState state = step.state();
         String nqn = command.nqn();
-        if (!state.hosts().containsKey(command.host())) {
-            return unknownHost(step, command.host());
-        }
+        step.host(command.host());
         TreeMap<String, String> nqns = new TreeMap<>(state.nqns());
         if (command.host().equals(nqns.get(nqn)) == command.isIts()) {
             return step.applied(state);
@@ -150,8 +128,7 @@ public final class HostRules {
             return step.applied(state.withNqns(nqns));
         }
         if (!nqn.startsWith(NQN) || !Names.isHost(nqn)) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     Names.quoted(nqn)
                             + " is not an NQN; copy what the host has in /etc/nvme/hostnqn, such"
                             + " as nqn.2014-08.org.nvmexpress:uuid:...");
@@ -160,8 +137,7 @@ public final class HostRules {
             return nameOfAnother(step, nqn);
         }
         if (Collections.frequency(nqns.values(), command.host()) >= Limits.NQNS_PER_HOST_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "host "
                             + command.host()
                             + " has "
@@ -174,8 +150,7 @@ public final class HostRules {
 
     private static Result nameOfAnother(Step step, String name) {
         String host = step.state().knownName(name);
-        return step.rejected(
-                Reason.EXISTS,
+        throw Rejection.exists(
                 host.equals(name)
                         ? name + " is registered as a separate host; delete that host first"
                         : name + " is an NQN of host " + host + "; remove it there first");
@@ -183,13 +158,10 @@ public final class HostRules {
 
     static Result delete(Step step, HostCommand.DeleteHost command) {
         ControlState state = step.state();
-        if (!state.hosts().containsKey(command.host())) {
-            return unknownHost(step, command.host());
-        }
+        step.host(command.host());
         for (HostGroup group : state.hostGroups().values()) {
             if (group.hosts().contains(command.host())) {
-                return step.rejected(
-                        Reason.IN_USE,
+                throw Rejection.inUse(
                         "host "
                                 + command.host()
                                 + " is in host group "
@@ -199,8 +171,7 @@ public final class HostRules {
         }
         int mappings = state.ownMappings(command.host()).size();
         if (mappings > 0) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     "host "
                             + command.host()
                             + " still sees "
@@ -213,40 +184,29 @@ public final class HostRules {
     public static Result map(Step step, HostCommand.MapVolume command) {
         ControlState state = step.state();
         Mapping wish = command.mapping();
-        if (!state.hosts().containsKey(wish.host())) {
-            return unknownHost(step, wish.host());
-        }
-        VolumeRecord volume = state.volumes().get(wish.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, wish.volume());
-        }
-        Result refusal = refusal(step, volume, wish.lun());
-        if (refusal != null) {
-            return refusal;
-        }
+        step.host(wish.host());
+        VolumeRecord volume = step.volume(wish.volume());
+        checkMappable(volume, wish.lun());
         SortedMap<Integer, Mapping> mappings = state.ownMappings(wish.host());
         for (Mapping mapping : mappings.values()) {
             if (mapping.volume().equals(wish.volume())) {
                 boolean isSame = wish.lun() == -1 || wish.lun() == mapping.lun();
-                return isSame && mapping.group().isEmpty()
-                        ? step.applied(state, mapping.lun())
-                        : step.rejected(Reason.EXISTS, sees(state, mapping) + "; unmap it first");
+                if (!isSame || mapping.group().isPresent()) {
+                    throw Rejection.exists(sees(state, mapping) + "; unmap it first");
+                }
+                return step.applied(state, mapping.lun());
             }
         }
-        if (!hasRoomForMappings(state, 1)) {
-            return tooManyMappings(step);
-        }
+        requireRoomForMappings(state, 1);
         int lun = wish.lun() == -1 ? lowestFree(state, mappings) : wish.lun();
         if (lun > Limits.LUN_MAX || mappings.size() >= Limits.MAPPINGS_PER_HOST_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "host " + wish.host() + " has no LUN left; unmap a volume first");
         }
         Mapping clash = mappings.get(lun);
         VolumeRecord anyHost = ofAnyHost(state, lun);
         if (clash != null || anyHost != null) {
-            return step.rejected(
-                    Reason.EXISTS,
+            throw Rejection.exists(
                     "LUN "
                             + lun
                             + " of host "
@@ -267,15 +227,13 @@ public final class HostRules {
         TreeMap<Integer, Mapping> left = new TreeMap<>(state.ownMappings(command.host()));
         for (Mapping mapping : left.values()) {
             if (mapping.volume().equals(command.volume()) && mapping.group().isPresent()) {
-                return step.rejected(
-                        Reason.IN_USE,
+                throw Rejection.inUse(
                         sees(state, mapping)
                                 + "; unmap it from the group, or take the host out of the group");
             }
         }
         if (!left.values().removeIf(mapping -> mapping.volume().equals(command.volume()))) {
-            return step.rejected(
-                    Reason.NOT_FOUND,
+            throw Rejection.notFound(
                     "host "
                             + Names.quoted(command.host())
                             + " has no mapping of "
@@ -288,34 +246,27 @@ public final class HostRules {
     /** Rejected while the volume has a mapping to a single host or group. */
     static Result mapToEvery(Step step, HostCommand.MapToEveryHost command) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
+        VolumeRecord volume = step.volume(command.volume());
         if (volume.anyHostLun() != -1) {
-            return command.lun() == -1 || command.lun() == volume.anyHostLun()
-                    ? step.applied(state, volume.anyHostLun())
-                    : step.rejected(
-                            Reason.EXISTS,
-                            "every host sees volume "
-                                    + volume.name()
-                                    + " as LUN "
-                                    + volume.anyHostLun()
-                                    + "; unmap it first");
+            if (command.lun() != -1 && command.lun() != volume.anyHostLun()) {
+                throw Rejection.exists(
+                        "every host sees volume "
+                                + volume.name()
+                                + " as LUN "
+                                + volume.anyHostLun()
+                                + "; unmap it first");
+            }
+            return step.applied(state, volume.anyHostLun());
         }
-        Result refusal = refusal(step, volume, command.lun());
-        if (refusal != null) {
-            return refusal;
-        }
+        checkMappable(volume, command.lun());
         String who = mappedTo(state, volume.id());
         if (who != null) {
-            return step.rejected(Reason.EXISTS, who + "; unmap it there first");
+            throw Rejection.exists(who + "; unmap it there first");
         }
         int lun = command.lun() == -1 ? lowestFreeForAny(state) : command.lun();
         String taken = lun > Limits.LUN_MAX ? "every LUN is in use" : takenForAny(state, lun);
         if (taken != null) {
-            return step.rejected(
-                    Reason.EXISTS,
+            throw Rejection.exists(
                     "volume " + volume.name() + ": " + taken + "; choose another LUN for it");
         }
         return step.applied(state.withVolume(volume.withAnyHostLun(lun)), lun);
@@ -323,30 +274,22 @@ public final class HostRules {
 
     /** Gives a new volume the lowest free LUN; if there is none, the volume is not created. */
     public static Result mapCreatedToEvery(Step step, Result created) {
-        if (!(created.outcome() instanceof Outcome.Applied applied)) {
-            return created;
-        }
         Result mapped =
                 mapToEvery(
                         step.on(created.state()),
-                        new HostCommand.MapToEveryHost(new VolumeId(applied.value()), -1));
-        return mapped.outcome() instanceof Outcome.Rejected rejected
-                ? step.rejected(rejected.reason(), rejected.message())
-                : new Result(mapped.state(), applied);
+                        new HostCommand.MapToEveryHost(new VolumeId(created.value()), -1));
+        return created.with(mapped.state());
     }
 
     static Result unmapFromEvery(Step step, HostCommand.UnmapFromEveryHost command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
+        VolumeRecord volume = step.volume(command.volume());
+        if (volume.anyHostLun() == -1) {
+            throw Rejection.notFound(
+                    "volume "
+                            + volume.name()
+                            + " is not mapped to every host; 'ashlar volume show' lists its mappings");
         }
-        return volume.anyHostLun() == -1
-                ? step.rejected(
-                        Reason.NOT_FOUND,
-                        "volume "
-                                + volume.name()
-                                + " is not mapped to every host; 'ashlar volume show' lists its mappings")
-                : step.applied(step.state().withVolume(volume.withAnyHostLun(-1)));
+        return step.applied(volume.withAnyHostLun(-1));
     }
 
     /** Describes one of a volume's mappings; null if it has none. */
@@ -393,11 +336,10 @@ public final class HostRules {
         return null;
     }
 
-    /** Why a volume cannot be mapped with this LUN to any host; null if it can. */
-    static @Nullable Result refusal(Step step, VolumeRecord volume, int lun) {
+    /** Rejects what would be wrong for every host. */
+    static void checkMappable(VolumeRecord volume, int lun) {
         if (lun < -1 || lun > Limits.LUN_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "LUN "
                             + lun
                             + "; use 0 to "
@@ -405,19 +347,16 @@ public final class HostRules {
                             + ", or -1 for the lowest free one");
         }
         if (volume.isTrashed()) {
-            return step.rejected(
-                    Reason.STALE, "volume " + volume.name() + " is in the trash; restore it first");
+            throw Rejection.stale("volume " + volume.name() + " is in the trash; restore it first");
         }
         if (volume.anyHostLun() != -1) {
-            return step.rejected(
-                    Reason.EXISTS,
+            throw Rejection.exists(
                     "every host sees volume "
                             + volume.name()
                             + " as LUN "
                             + volume.anyHostLun()
                             + "; it needs no mapping");
         }
-        return null;
     }
 
     /**
@@ -434,17 +373,14 @@ public final class HostRules {
                         .sum();
     }
 
-    static boolean hasRoomForMappings(ControlState state, int more) {
-        return countOfMappings(state, SortedMaps::sizeAtMost) + more <= Limits.MAPPINGS_MAX
-                || countOfMappings(state, Map::size) + more <= Limits.MAPPINGS_MAX;
-    }
-
-    static Result tooManyMappings(Step step) {
-        return step.rejected(
-                Reason.INVALID,
-                "the cluster would have more than "
-                        + Limits.MAPPINGS_MAX
-                        + " mappings; unmap a volume first");
+    static void requireRoomForMappings(ControlState state, int more) {
+        if (countOfMappings(state, SortedMaps::sizeAtMost) + more > Limits.MAPPINGS_MAX
+                && countOfMappings(state, Map::size) + more > Limits.MAPPINGS_MAX) {
+            throw Rejection.invalid(
+                    "the cluster would have more than "
+                            + Limits.MAPPINGS_MAX
+                            + " mappings; unmap a volume first");
+        }
     }
 
     /** Describes a mapping. */
@@ -480,18 +416,11 @@ public final class HostRules {
         return volume == null ? "another volume" : "volume " + volume.name();
     }
 
-    public static Result unknownHost(Step step, String host) {
-        return step.rejected(
-                Reason.NOT_FOUND, "host " + Names.quoted(host) + " is not known; create it first");
-    }
-
     private static Result setSite(Step step, HostCommand.SetHostSite command) {
         ControlState state = step.state();
-        if (!state.hosts().containsKey(command.host())) {
-            return unknownHost(step, command.host());
-        }
+        step.host(command.host());
         if (!command.site().isEmpty() && !Topology.sites(state).contains(command.site())) {
-            return Refusals.noSite(step, command.site());
+            throw Refusals.noSite(command.site());
         }
         return step.applied(
                 state.withSites(state.sites().withHost(command.host(), command.site())));

@@ -7,9 +7,8 @@ import io.ashlar.metadata.hosts.Mapping;
 import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.hosts.MappingMode;
 import io.ashlar.metadata.hosts.MappingTarget;
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.SortedMaps;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.rules.Step;
@@ -21,7 +20,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The modes of mappings, the fencing of hosts, and changes that must not unmap anything. */
 public final class MappingRules {
@@ -32,15 +30,13 @@ public final class MappingRules {
         MappingTarget target = command.target();
         VolumeId volume = command.volume();
         if (command.mode().isExclusive() && target.kind() == MappingTarget.Kind.ANY_HOST) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "a mapping to every host cannot be exclusive; name a host or a host group");
         }
         boolean isMapped = targetsOf(state, volume).contains(target);
         MappingMode present = state.mappingBook().modeOf(volume, target);
         if (isMapped && !present.equals(command.mode())) {
-            return step.rejected(
-                    Reason.EXISTS,
+            throw Rejection.exists(
                     "the mapping of "
                             + state.nameOf(volume)
                             + " to "
@@ -67,21 +63,17 @@ public final class MappingRules {
                     case ANY_HOST ->
                             HostRules.mapToEvery(step, new HostCommand.MapToEveryHost(volume, lun));
                 };
-        if (!(result.outcome() instanceof Outcome.Applied(_, long given))
-                || command.mode().equals(MappingMode.DEFAULT)) {
+        if (command.mode().equals(MappingMode.DEFAULT)) {
             return result;
         }
-        var entry = new MappingBook.Entry((int) given, command.mode());
-        return step.applied(
-                result.state().withMappingBook(state.mappingBook().with(volume, target, entry)),
-                given);
+        var entry = new MappingBook.Entry((int) result.value(), command.mode());
+        return result.with(
+                result.state().withMappingBook(state.mappingBook().with(volume, target, entry)));
     }
 
     static Result fence(Step step, HostCommand.FenceHost command) {
         ControlState state = step.state();
-        if (!state.hosts().containsKey(command.host())) {
-            return HostRules.unknownHost(step, command.host());
-        }
+        step.host(command.host());
         var fenced = new TreeSet<>(state.mappingBook().fencedHosts());
         if (command.isFenced()) {
             fenced.add(command.host());
@@ -98,8 +90,7 @@ public final class MappingRules {
             SortedSet<MappingTarget> lost = targetsOf(state, volume);
             lost.removeAll(targetsOf(result.state(), volume));
             if (!lost.isEmpty()) {
-                return step.rejected(
-                        Reason.IN_USE,
+                throw Rejection.inUse(
                         state.nameOf(volume)
                                 + " is mapped to "
                                 + lost.getFirst()
@@ -179,15 +170,14 @@ public final class MappingRules {
     }
 
     /** Refuses a state in which a volume has another mapping beside an exclusive one. */
-    public static @Nullable Result exclusivityRefusal(
-            Step step, StateChange change, ControlState after) {
+    public static void checkExclusivity(Step step, StateChange change, ControlState after) {
         VolumeId volume =
                 change.remapped().stream()
                         .filter(each -> isExclusiveAndShared(after, each))
                         .findFirst()
                         .orElse(null);
         if (volume == null) {
-            return null;
+            return;
         }
         ControlState before = step.state();
         String obstacle =
@@ -200,8 +190,7 @@ public final class MappingRules {
                                                 + target
                                                 + ", so another mapping cannot be exclusive")
                         .orElse(" would have another mapping beside an exclusive one");
-        return step.rejected(
-                Reason.IN_USE, after.nameOf(volume) + obstacle + "; unmap it there first");
+        throw Rejection.inUse(after.nameOf(volume) + obstacle + "; unmap it there first");
     }
 
     private static boolean isExclusiveAndShared(ControlState state, VolumeId volume) {

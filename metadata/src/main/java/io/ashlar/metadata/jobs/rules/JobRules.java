@@ -14,8 +14,8 @@ import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.jobs.JobRecord.State;
 import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.model.Limits;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -47,10 +47,7 @@ public final class JobRules {
 
     public static Result start(Step step, JobCommand.StartJob command) {
         return switch (command.kind()) {
-            case JobKind.Drain(var id) -> {
-                NodeRecord node = step.state().nodes().get(id);
-                yield node == null ? noNode(step, id) : drain(step, node, command.stamp());
-            }
+            case JobKind.Drain(var id) -> drain(step, node(step, id), command.stamp());
             case JobKind.Rebuild kind -> startRebuild(step, kind, command.stamp());
             case JobKind.Rebalance kind -> begin(step, kind, GroupSet.EMPTY, command.stamp());
             case JobKind.Scrub kind -> startScrub(step, kind, command.stamp());
@@ -88,19 +85,18 @@ public final class JobRules {
         return step.applied(with(state, ended), ended.id());
     }
 
-    private static Result noNode(Step step, NodeId node) {
-        return step.rejected(
-                Reason.NOT_FOUND, "there is no " + node + "; list the nodes and correct the id");
+    private static NodeRecord node(Step step, NodeId id) {
+        NodeRecord node = step.state().nodes().get(id);
+        if (node == null) {
+            throw Rejection.notFound("there is no " + id + "; list the nodes and correct the id");
+        }
+        return node;
     }
 
     private static Result startRebuild(Step step, JobKind.Rebuild kind, JobStamp stamp) {
-        NodeRecord node = step.state().nodes().get(kind.process().node());
-        if (node == null) {
-            return noNode(step, kind.process().node());
-        }
+        NodeRecord node = node(step, kind.process().node());
         if (!node.process().equals(kind.process())) {
-            return step.rejected(
-                    Reason.STALE, node.id() + " has been restarted; its replicas need no rebuild");
+            throw Rejection.stale(node.id() + " has been restarted; its replicas need no rebuild");
         }
         return begin(step, kind, GroupSet.EMPTY, stamp);
     }
@@ -112,27 +108,24 @@ public final class JobRules {
             VolumeId id = kind.volume().get();
             VolumeRecord volume = state.volumes().get(id);
             if (volume == null) {
-                return step.rejected(
-                        Reason.NOT_FOUND,
+                throw Rejection.notFound(
                         "there is no " + id + "; list the volumes and correct the name");
             }
             pool = volume.pool();
         }
         long open = state.jobs().open().filter(job -> job.kind() instanceof JobKind.Scrub).count();
         if (open >= Limits.SCRUBS_OPEN_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     open + " scrubs are open already; wait for them, or cancel some");
         }
         List<PgId> groups = groups(state, pool);
         if (groups.isEmpty()) {
-            return step.rejected(
-                    Reason.STALE, "there are no placement groups yet; nothing can be scrubbed");
+            throw Rejection.stale("there are no placement groups yet; nothing can be scrubbed");
         }
         return begin(step, kind, GroupSet.of(groups), stamp);
     }
 
-    private static List<PgId> groups(ControlState state, @Nullable Integer pool) {
+    static List<PgId> groups(ControlState state, @Nullable Integer pool) {
         List<PgId> groups = new ArrayList<>();
         for (PgId pg : state.placementGroups().keySet()) {
             if (pool == null || pool == pg.pool()) {
@@ -143,34 +136,26 @@ public final class JobRules {
     }
 
     private static Result startFlatten(Step step, JobKind.Flatten kind, JobStamp stamp) {
-        VolumeRecord volume = step.state().volumes().get(kind.volume());
-        if (volume == null || volume.isTrashed()) {
-            return Refusals.noVolume(step, kind.volume());
-        }
+        VolumeRecord volume = step.liveVolume(kind.volume());
         if (volume.layers().since() != kind.since()) {
-            return step.rejected(
-                    Reason.STALE, "volume " + volume.name() + " was rolled back meanwhile");
+            throw Rejection.stale("volume " + volume.name() + " was rolled back meanwhile");
         }
         if (volume.layers().below().isEmpty()
                 && !step.state().backups().bases().containsKey(volume.id())) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "volume "
                             + volume.name()
                             + " depends on no other volume or snapshot; there is nothing to copy");
         }
-        Result refusal = Refusals.moveInProgress(step, volume);
-        return refusal != null
-                ? refusal
-                : begin(step, kind, GroupSet.of(groups(step.state(), volume.pool())), stamp);
+        Refusals.requireNoMove(step, volume);
+        return begin(step, kind, GroupSet.of(groups(step.state(), volume.pool())), stamp);
     }
 
     static Result begin(Step step, JobKind kind, GroupSet left, JobStamp stamp) {
         JobBoard jobs = step.state().jobs();
         Optional<JobRecord> open = jobs.openLike(kind);
         if (open.isPresent()) {
-            return step.rejected(
-                    Reason.EXISTS,
+            throw Rejection.exists(
                     "job "
                             + open.get().id()
                             + " already does this and is "
@@ -184,20 +169,15 @@ public final class JobRules {
 
     static Result change(Step step, JobCommand.ChangeJob command) {
         ControlState state = step.state();
-        JobRecord job = state.jobs().all().get(command.job());
-        if (job == null) {
-            return noJob(step, command.job());
-        }
+        JobRecord job = job(step, command.job());
         if (!job.isOpen()) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "job " + job.id() + " is " + job.state() + " already; start another one");
         }
         if (command.wish() == JobCommand.ChangeJob.Wish.CANCEL
                 && job.kind() instanceof JobKind.Flatten(var volume, _)
                 && state.backups().bases().containsKey(volume)) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     state.nameOf(volume)
                             + " depends on its backup or image until this job ends; pause the job, or delete the volume");
         }
@@ -220,13 +200,9 @@ public final class JobRules {
     }
 
     static Result advance(Step step, JobCommand.AdvanceJob command) {
-        JobRecord job = step.state().jobs().all().get(command.job());
-        if (job == null) {
-            return noJob(step, command.job());
-        }
+        JobRecord job = job(step, command.job());
         if (!job.isRunning() || job.index() != command.expectedIndex()) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "job "
                             + job.id()
                             + " is "
@@ -241,8 +217,7 @@ public final class JobRules {
                 || command.note().length() > Limits.NOTE_MAX
                 || command.state() == State.PAUSED
                 || (goesByGroup && command.total() != job.total())) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "job "
                             + job.id()
                             + " cannot be "
@@ -269,13 +244,9 @@ public final class JobRules {
     }
 
     static Result finishGroup(Step step, JobCommand.FinishGroup command) {
-        JobRecord job = step.state().jobs().all().get(command.job());
-        if (job == null) {
-            return noJob(step, command.job());
-        }
+        JobRecord job = job(step, command.job());
         if (!job.isOpen() || !job.kind().isPerGroup() || job.kind() instanceof JobKind.MovePool) {
-            return step.rejected(
-                    Reason.STALE, "job " + job.id() + " is " + job.state() + ", or is not a scrub");
+            throw Rejection.stale("job " + job.id() + " is " + job.state() + ", or is not a scrub");
         }
         GroupSet left = job.left().without(command.pg());
         if (left == job.left()) {
@@ -321,26 +292,25 @@ public final class JobRules {
                 .orElse("");
     }
 
-    private static Result noJob(Step step, long id) {
-        return step.rejected(
-                Reason.NOT_FOUND,
-                "there is no job "
-                        + id
-                        + "; list the jobs, of which the last "
-                        + Limits.JOBS_ENDED_MAX
-                        + " that ended are kept");
+    private static JobRecord job(Step step, long id) {
+        JobRecord job = step.state().jobs().all().get(id);
+        if (job == null) {
+            throw Rejection.notFound(
+                    "there is no job "
+                            + id
+                            + "; list the jobs, of which the last "
+                            + Limits.JOBS_ENDED_MAX
+                            + " that ended are kept");
+        }
+        return job;
     }
 
     static Result changeSettings(Step step, JobCommand.ChangeSettings command) {
         if (!step.state().settings().equals(command.expected())) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "the settings have been changed meanwhile; look at them and try again");
         }
-        String problem = command.wanted().problem();
-        if (problem != null) {
-            return step.rejected(Reason.INVALID, problem);
-        }
+        Rejection.requireValid("", command.wanted().problem());
         return step.applied(step.state().withSettings(command.wanted()));
     }
 }

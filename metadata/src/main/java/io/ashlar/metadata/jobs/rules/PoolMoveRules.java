@@ -1,6 +1,5 @@
 package io.ashlar.metadata.jobs.rules;
 
-import io.ashlar.common.PgId;
 import io.ashlar.metadata.cluster.GroupSet;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.jobs.JobCommand;
@@ -8,9 +7,8 @@ import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobKind.MovePool;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.model.JobStamp;
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -18,7 +16,6 @@ import io.ashlar.metadata.snapshots.rules.CopyPointRules;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -34,29 +31,23 @@ final class PoolMoveRules {
 
     static Result start(Step step, MovePool wanted, JobStamp stamp) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(wanted.volume());
-        if (volume == null || volume.isTrashed()) {
-            return Refusals.noVolume(step, wanted.volume());
-        }
+        VolumeRecord volume = step.liveVolume(wanted.volume());
         String start = "volume " + volume.name() + " ";
         Pool pool = state.pools().get(wanted.pool());
         if (pool == null) {
-            return step.rejected(
-                    Reason.NOT_FOUND, "there is no pool " + wanted.pool() + "; list the pools");
+            throw Rejection.notFound("there is no pool " + wanted.pool() + "; list the pools");
         }
         if (volume.pool() == pool.id()) {
-            return step.rejected(Reason.INVALID, start + "is in pool " + pool.name() + " already");
+            throw Rejection.invalid(start + "is in pool " + pool.name() + " already");
         }
         if (wanted.base() < 0 || wanted.base() >= pool.striping().initial()) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     start + "cannot begin at group " + wanted.base() + " of pool " + pool.name());
         }
         List<VolumeRecord> clones = state.clonesOf(volume.id(), 0);
         if (!clones.isEmpty()) {
             String clone = clones.getFirst().name();
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     start
                             + "has a dependent clone, volume "
                             + clone
@@ -65,15 +56,11 @@ final class PoolMoveRules {
                             + clone
                             + "', and delete its snapshots");
         }
-        Result refusal = Refusals.importInProgress(step, volume);
-        if (refusal != null) {
-            return refusal;
-        }
+        Refusals.requireNoImport(step, volume);
         if (state.jobs()
                 .hasOpen(job ->
                         job instanceof JobKind.Flatten(var id, _) && id.equals(volume.id()))) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     start
                             + "is being flattened; let that job end, or cancel it: a move does the same");
         }
@@ -101,37 +88,27 @@ final class PoolMoveRules {
     }
 
     private static GroupSet groups(ControlState state, int pool) {
-        List<PgId> groups = new ArrayList<>();
-        for (PgId pg : state.placementGroups().keySet()) {
-            if (pg.pool() == pool) {
-                groups.add(pg);
-            }
-        }
-        return GroupSet.of(groups);
+        return GroupSet.of(JobRules.groups(state, pool));
     }
 
     /** Freezes the writes since the last layer, to be copied next. */
     static Result freeze(Step step, JobCommand.FreezeForMove command) {
         JobRecord job = step.state().jobs().all().get(command.job());
         if (job == null || !job.isRunning() || !(job.kind() instanceof MovePool move)) {
-            return noMove(step, command.job());
+            throw noMove(command.job());
         }
         VolumeRecord volume = step.state().volumes().get(move.volume());
         if (volume == null || volume.isTrashed() || volume.pool() == move.pool()) {
-            return noMove(step, command.job());
+            throw noMove(command.job());
         }
         if (move.copying() != 0) {
-            return step.rejected(
-                    Reason.IN_USE, "volume " + volume.name() + ": its last layer is being copied");
+            throw Rejection.inUse("volume " + volume.name() + ": its last layer is being copied");
         }
         Result frozen =
                 CopyPointRules.take(
                         step,
                         new SnapshotCommand.TakeCopyPoint(
                                 move.volume(), command.expectedAccessEpoch(), command.key()));
-        if (!(frozen.outcome() instanceof Outcome.Applied)) {
-            return frozen;
-        }
         ControlState next = frozen.state();
         MovePool further =
                 move.onFrozen(volume.layer(), command.isLast() ? command.expectedAccessEpoch() : 0);
@@ -151,7 +128,7 @@ final class PoolMoveRules {
         ControlState state = step.state();
         JobRecord job = state.jobs().all().get(command.job());
         if (job == null || !job.isOpen() || !(job.kind() instanceof MovePool move)) {
-            return noMove(step, command.job());
+            throw noMove(command.job());
         }
         GroupSet left = job.left().without(command.pg());
         if (move.copying() != command.layer() || left == job.left()) {
@@ -179,7 +156,7 @@ final class PoolMoveRules {
                         : state);
     }
 
-    private static Result noMove(Step step, long job) {
-        return step.rejected(Reason.NOT_FOUND, "job " + job + " moves no volume any more");
+    private static Rejection noMove(long job) {
+        return Rejection.notFound("job " + job + " moves no volume any more");
     }
 }

@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.projects.ProjectCommand;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.rules.Step;
@@ -29,11 +30,10 @@ public final class DelayedChanges {
     private DelayedChanges() {}
 
     static Result delay(Step step, LockCommand.DelayChange command) {
-        if (!(step.apply(command.change()).outcome()
+        if (!(step.attempt(trial -> trial.apply(command.change())).outcome()
                         instanceof Outcome.Rejected(_, var reason, String description))
                 || reason != Reason.DELAYED) {
-            return step.rejected(
-                    Reason.STALE, "the cluster has changed meanwhile; repeat the request");
+            throw Rejection.stale("the cluster has changed meanwhile; repeat the request");
         }
         LockBook book = step.state().locks();
         List<PendingChange> pending = new ArrayList<>(book.pending());
@@ -63,8 +63,7 @@ public final class DelayedChanges {
                                                 .count()
                                         >= PENDING_PER_PROJECT_MAX;
         if (isFull) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "too many changes wait for the cluster lock's delay; wait, or cancel some with 'ashlar lock cancel'");
         }
         // Commands of one log entry share its index.
@@ -87,11 +86,11 @@ public final class DelayedChanges {
         LockBook book = step.state().locks();
         List<PendingChange> left =
                 book.pending().stream().filter(change -> change.id() != id).toList();
-        return left.size() == book.pending().size()
-                ? step.rejected(
-                        Reason.NOT_FOUND,
-                        "no change " + id + " is pending; 'ashlar lock show' lists them")
-                : step.applied(step.state().withLocks(book.withPending(left)));
+        if (left.size() == book.pending().size()) {
+            throw Rejection.notFound(
+                    "no change " + id + " is pending; 'ashlar lock show' lists them");
+        }
+        return step.applied(step.state().withLocks(book.withPending(left)));
     }
 
     /** Applies the changes that are due. */
@@ -122,11 +121,12 @@ public final class DelayedChanges {
         LockBook book = step.state().locks();
         LockSettings settings = book.settings();
         Result result =
-                step.on(step.state().withLocks(book.with(settings.withoutDelay()))).apply(change);
+                step.on(step.state().withLocks(book.with(settings.withoutDelay())))
+                        .attempt(trial -> trial.apply(change));
         ControlState after = result.state();
         return change instanceof LockCommand.SetLock && result.outcome() instanceof Outcome.Applied
                 ? result
-                : new Result(after.withLocks(after.locks().with(settings)), result.outcome());
+                : result.with(after.withLocks(after.locks().with(settings)));
     }
 
     /**

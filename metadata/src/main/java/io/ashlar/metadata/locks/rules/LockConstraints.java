@@ -6,7 +6,7 @@ import io.ashlar.metadata.locks.LockBook;
 import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome.Reason;
-import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class LockConstraints {
     private LockConstraints() {}
 
-    /** Null if the command may be applied. */
-    public static @Nullable Result refusal(Step step, Command command, ControlState after) {
+    public static void check(Step step, Command command, ControlState after) {
         ControlState before = step.state();
         boolean isUnlocked =
                 !before.locks().isInForce() && before.locks().settings().trashSecondsMin() == 0;
@@ -33,7 +32,7 @@ public final class LockConstraints {
         if (isUnlocked
                 || command instanceof LockCommand.AdvanceLockClock
                 || command instanceof LockCommand.VoteRelease) {
-            return null;
+            return;
         }
         var change = new StateChange(before, after);
         String problem =
@@ -53,13 +52,13 @@ public final class LockConstraints {
                             + " s; lower that first with 'ashlar lock set --trash-min'";
         }
         if (problem != null) {
-            return step.rejected(Reason.LOCKED, problem);
+            throw new Rejection(Reason.LOCKED, problem);
         }
         String weaker = before.locks().settings().isClusterLocked() ? Weakening.of(change) : null;
-        return weaker == null
-                ? null
-                : step.rejected(
-                        Reason.DELAYED, step.isVersion4() ? weaker + values(change) : weaker);
+        if (weaker != null) {
+            throw new Rejection(
+                    Reason.DELAYED, step.isVersion4() ? weaker + values(change) : weaker);
+        }
     }
 
     private static String values(StateChange change) {

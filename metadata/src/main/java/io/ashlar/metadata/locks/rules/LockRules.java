@@ -9,10 +9,9 @@ import io.ashlar.metadata.locks.LockBook.ReleaseVote;
 import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.locks.LockSettings;
 import io.ashlar.metadata.mirrors.Mirror;
-import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.SortedMaps;
-import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -54,33 +53,26 @@ public final class LockRules {
 
     private static Result lock(Step step, LockCommand.LockSnapshot command) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        SnapshotRecord snapshot = volume.layers().snapshots().get(command.layer());
-        if (snapshot == null) {
-            return LayerChecks.noSnapshot(step, volume);
-        }
+        VolumeRecord volume = step.volume(command.volume());
+        SnapshotRecord snapshot = LayerChecks.snapshot(volume, command.layer());
         String subject = "snapshot " + snapshot.name() + " of volume " + volume.name();
         String obstacle = obstacle(state, volume, snapshot);
         if (obstacle != null) {
-            return step.rejected(Reason.INVALID, subject + obstacle);
+            throw Rejection.invalid(subject + obstacle);
         }
         LockBook book = state.locks();
         long millis = command.untilMillis() - command.millis();
         if (command.millis() < 0
                 || command.untilMillis() <= command.millis()
                 || millis / 1000 > book.settings().lockSecondsMax()) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "a lock ends in the future, and within "
                             + maximum(book)
                             + "; choose another date, or ask an administrator to raise 'ashlar lock set --max'");
         }
         Deadline former = book.of(volume.id()).get(snapshot.layer());
         if (former != null && command.untilMillis() < former.wallMillis()) {
-            return step.rejected(
+            throw new Rejection(
                     Reason.LOCKED,
                     subject
                             + " is locked until "
@@ -127,7 +119,7 @@ public final class LockRules {
         Result taken = step.nested(command.snapshots());
         LockBook book = taken.state().locks();
         long seconds = Math.min(command.seconds(), book.settings().lockSecondsMax());
-        if (!(taken.outcome() instanceof Outcome.Applied) || seconds <= 0) {
+        if (seconds <= 0) {
             return taken;
         }
         Deadline deadline = book.after(command.snapshots().millis(), seconds * 1000);
@@ -144,10 +136,7 @@ public final class LockRules {
     }
 
     private static Result set(Step step, LockSettings wanted) {
-        String problem = wanted.problem();
-        if (problem != null) {
-            return step.rejected(Reason.INVALID, problem);
-        }
+        Rejection.requireValid("", wanted.problem());
         ControlState state = step.state();
         LockBook book = state.locks().with(wanted);
         if (wanted.trashSecondsMin() == 0) {
@@ -169,8 +158,7 @@ public final class LockRules {
         List<NodeId> servers = state.servers().stream().map(NodeRecord::id).toList();
         Collection<NodeId> voters = step.isVersion4() ? state.nodes().keySet() : servers;
         if (!voters.contains(command.node())) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     command.node() + " is no server of this cluster; run this on one");
         }
         LockBook book = state.locks();
@@ -183,8 +171,7 @@ public final class LockRules {
                         || !voters.contains(vote.node()));
         if (votes.stream().filter(vote -> vote.node().equals(command.node())).count()
                 >= VOTES_PER_NODE_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     command.node() + " has too many open votes; vote on the other servers first");
         }
         votes.add(
@@ -223,8 +210,7 @@ public final class LockRules {
     private static Result advance(Step step, LockCommand.AdvanceLockClock command) {
         LockBook former = step.state().locks();
         if (command.expectedMillis() != former.clockMillis()) {
-            return step.rejected(
-                    Reason.STALE, "the clock of the locks has advanced meanwhile; measure again");
+            throw Rejection.stale("the clock of the locks has advanced meanwhile; measure again");
         }
         LockBook book =
                 former.withClock(

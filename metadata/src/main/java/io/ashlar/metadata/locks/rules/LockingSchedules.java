@@ -11,10 +11,10 @@ import io.ashlar.metadata.mirrors.MirrorPoint;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.projects.Projects;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.rules.Step;
@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the schedules that lock their snapshots, and keeps room for them, from format version 4 on.
@@ -72,8 +71,7 @@ public final class LockingSchedules {
         if (schedule == null
                 || schedule.doneMillis() != command.expectedDoneMillis()
                 || !List.copyOf(command.held().keySet()).equals(available(before, schedule))) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     "schedule "
                             + Names.quoted(command.schedule())
                             + " has run or changed meanwhile; try again");
@@ -82,14 +80,8 @@ public final class LockingSchedules {
         String name = freeName(schedule, command.dueMillis(), volumes);
         ControlState state = before;
         if (!command.held().isEmpty()) {
-            Result taken =
-                    step.nested(
-                            SnapshotCommand.TakeSnapshots.at(
-                                    command.held(), name, command.millis()));
-            if (!(taken.outcome() instanceof Outcome.Applied)) {
-                return taken;
-            }
-            state = taken.state();
+            var take = SnapshotCommand.TakeSnapshots.at(command.held(), name, command.millis());
+            state = step.nested(take).state();
         }
         LockBook book = state.locks();
         long seconds = lockSeconds(state, schedule);
@@ -173,7 +165,7 @@ public final class LockingSchedules {
     }
 
     /** Refuses other snapshots that would take the slots that locking schedules need. */
-    public static @Nullable Result refusal(Step step, Command command, StateChange change) {
+    public static void check(Command command, StateChange change) {
         ControlState before = change.before();
         long all = change.after().volumeTable().total(Sum.SNAPSHOTS);
         if (!before.locks().settings().isClusterLocked()
@@ -181,24 +173,24 @@ public final class LockingSchedules {
                 || command instanceof LockCommand.RunSchedule
                 || command instanceof BackupCommand.BeginBackup
                 || command instanceof MirrorCommand.ChangeMirror) {
-            return null;
+            return;
         }
         for (VolumeRecord volume : change.presentVolumes()) {
             int count = volume.layers().snapshots().size();
             if (count + VOLUME_RESERVE_MAX > Limits.SNAPSHOTS_PER_VOLUME_MAX
                     && count + needed(before).getOrDefault(volume.id(), 0L)
                             > Limits.SNAPSHOTS_PER_VOLUME_MAX) {
-                return noRoom(step, "volume " + volume.name());
+                throw noRoom("volume " + volume.name());
             }
         }
-        return all + Limits.LOCKING_SCHEDULES_RESERVE > Limits.SNAPSHOTS_MAX
-                        && !needed(before).isEmpty()
-                ? noRoom(step, "the cluster")
-                : null;
+        if (all + Limits.LOCKING_SCHEDULES_RESERVE > Limits.SNAPSHOTS_MAX
+                && !needed(before).isEmpty()) {
+            throw noRoom("the cluster");
+        }
     }
 
-    private static Result noRoom(Step step, String owner) {
-        return step.rejected(
+    private static Rejection noRoom(String owner) {
+        return new Rejection(
                 Reason.LOCKED,
                 "the cluster lock keeps the last snapshots that "
                         + owner

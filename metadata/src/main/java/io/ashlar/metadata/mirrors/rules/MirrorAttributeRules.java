@@ -3,7 +3,6 @@ package io.ashlar.metadata.mirrors.rules;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.mirrors.MirrorAttributes;
 import io.ashlar.metadata.mirrors.MirrorExtras;
-import io.ashlar.metadata.mirrors.rules.MirrorEdit.Refusal;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.model.Outcome.Reason;
@@ -27,7 +26,7 @@ final class MirrorAttributeRules {
     private MirrorAttributeRules() {}
 
     /** The peer's values must be valid here. */
-    static void check(MirrorEdit edit, VolumeId id, MirrorAttributes attributes) throws Refusal {
+    static void check(MirrorEdit edit, VolumeId id, MirrorAttributes attributes) {
         edit.require(
                 Projects.isWellFormed(attributes.name())
                         && attributes.limits().problem() == null

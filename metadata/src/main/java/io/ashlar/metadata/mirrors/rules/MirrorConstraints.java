@@ -4,9 +4,8 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.mirrors.MirrorAttributes;
 import io.ashlar.metadata.mirrors.MirrorPoint;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.SortedMaps;
-import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
@@ -18,10 +17,10 @@ public final class MirrorConstraints {
     private MirrorConstraints() {}
 
     @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance
-    public static @Nullable Result refusal(Step step, ControlState after) {
+    public static void check(Step step, ControlState after) {
         ControlState before = step.state();
         if (before.mirrors() != after.mirrors()) {
-            return null;
+            return;
         }
         SortedSet<VolumeId> changed = after.volumeTable().changedSince(before.volumeTable());
         changed.addAll(
@@ -36,13 +35,11 @@ public final class MirrorConstraints {
             if (mirror != null && former != null && (former != now || hasOtherImport)) {
                 String problem = problem(mirror, former, now, hasOtherImport);
                 if (problem != null) {
-                    return step.rejected(
-                            Reason.IN_USE,
+                    throw Rejection.inUse(
                             "volume " + former.name() + " is in mirror " + mirror.name() + problem);
                 }
             }
         }
-        return null;
     }
 
     private static @Nullable String problem(

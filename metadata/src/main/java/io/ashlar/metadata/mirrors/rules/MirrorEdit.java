@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -38,20 +39,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The changes that one command makes to a mirror and to the layers of its volumes. */
 final class MirrorEdit {
-    /** Abandons the command. */
-    static final class Refusal extends Exception {
-        private final Reason reason;
-
-        Refusal(Reason reason, String message) {
-            super(message, null, false, false);
-            this.reason = reason;
-        }
-
-        Result toResult(Step step) {
-            return step.rejected(reason, String.valueOf(getMessage()));
-        }
-    }
-
     final Mirror before;
     final Mirror.Draft next;
     private final Command command;
@@ -86,27 +73,17 @@ final class MirrorEdit {
         return state.volume(id);
     }
 
-    /** Continues from the result of another rule; null stands for no objection. */
-    void accept(@Nullable Result result) throws Refusal {
-        if (result != null) {
-            if (result.outcome() instanceof Outcome.Rejected rejected) {
-                throw new Refusal(rejected.reason(), rejected.message());
-            }
-            state = result.state();
-        }
-    }
-
-    void require(boolean condition, Reason reason, String problem) throws Refusal {
+    void require(boolean condition, Reason reason, String problem) {
         if (!condition) {
-            throw new Refusal(reason, "mirror " + before.name() + ": " + problem);
+            throw new Rejection(reason, "mirror " + before.name() + ": " + problem);
         }
     }
 
-    void requireCurrent(boolean condition) throws Refusal {
+    void requireCurrent(boolean condition) {
         require(condition, Reason.IN_USE, "it has changed meanwhile; try again");
     }
 
-    void requireRole(Role... roles) throws Refusal {
+    void requireRole(Role... roles) {
         require(
                 List.of(roles).contains(before.role()),
                 Reason.IN_USE,
@@ -116,9 +93,14 @@ final class MirrorEdit {
                         + roles[0].label());
     }
 
-    /** The outcome of one part of this command under the constraints of all commands. */
-    Result constrained(ControlState candidate) {
-        return constrained(command, candidate);
+    /** Continues from that state, under the constraints of all commands. */
+    void setState(ControlState candidate) {
+        accept(constrained(command, candidate));
+    }
+
+    /** Continues from the result of another rule. */
+    void accept(Result result) {
+        state = result.state();
     }
 
     /**
@@ -135,13 +117,13 @@ final class MirrorEdit {
 
     /** Continues from that state, unless a constraint refuses it. */
     boolean tryState(ControlState candidate) {
-        Result result = constrained(candidate);
+        Result result = step().attempt(_ -> constrained(command, candidate));
         state = result.state();
         return result.outcome() instanceof Outcome.Applied;
     }
 
     /** Freezes the volumes as a new point. */
-    void addPoint(UUID id, long millis, Set<VolumeId> volumes, boolean isAbandoned) throws Refusal {
+    void addPoint(UUID id, long millis, Set<VolumeId> volumes, boolean isAbandoned) {
         require(before.point(id).isEmpty(), Reason.EXISTS, "the point exists already; try again");
         require(
                 !hasExtras() || next.points.size() < MirrorLimits.POINTS_MAX,
@@ -159,8 +141,8 @@ final class MirrorEdit {
                     volume.layers().snapshotNamed(name).isEmpty()
                             ? name
                             : name + "-" + volume.layer();
-            accept(Refusals.importInProgress(step(), volume));
-            accept(LayerChecks.newSnapshotRefusal(step(), volume, own, volumes.size()));
+            Refusals.requireNoImport(step(), volume);
+            LayerChecks.checkNewSnapshot(step(), volume, own, volumes.size());
             layers.put(each, volume.layer());
             frozen.add(volume.with(volume.layers().frozen(own, volume.bytes(), millis)));
         }
@@ -199,10 +181,8 @@ final class MirrorEdit {
     void deleteUnlessInUse(VolumeId id, long layer) {
         if (!state.mappingBook().snapshotViews().containsValue(new MappingBook.Source(id, layer))
                 && !state.locks().isLocked(id, layer)) {
-            state =
-                    SnapshotRules.deferDeletion(
-                                    step(), new SnapshotCommand.DeferSnapshotDeletion(id, layer))
-                            .state();
+            var deletion = new SnapshotCommand.DeferSnapshotDeletion(id, layer);
+            accept(step().attempt(step -> SnapshotRules.deferDeletion(step, deletion)));
         }
     }
 
@@ -210,15 +190,14 @@ final class MirrorEdit {
      * Opens an import on top of a snapshot, or of nothing. The volume gets durability sync, since a
      * transfer does not repeat acknowledged writes.
      */
-    void beginImport(VolumeId id, UUID stream, long bytes, @Nullable SnapshotRecord base)
-            throws Refusal {
+    void beginImport(VolumeId id, UUID stream, long bytes, @Nullable SnapshotRecord base) {
         SnapshotRecord newest = newestSnapshot(id);
         if (newest != null) {
             // Checked now, so that a promotion can always return to it.
-            accept(LayerChecks.tooDeep(step(), volume(id).name(), newest.layers(id)));
+            LayerChecks.checkDepth(step(), volume(id).name(), newest.layers(id));
         }
         if (base != null) {
-            accept(LayerChecks.tooDeep(step(), volume(id).name(), base.layers(id)));
+            LayerChecks.checkDepth(step(), volume(id).name(), base.layers(id));
         }
         Long displaced = next.extras.displaced.remove(id);
         if (base == null
@@ -272,11 +251,8 @@ final class MirrorEdit {
                                         .with(volume.layers().opened().rolledBack(id, to)));
     }
 
-    void add(VolumeId id, UUID key) throws Refusal {
-        VolumeRecord volume = state.volumes().get(id);
-        if (volume == null || volume.isTrashed()) {
-            accept(Refusals.noVolume(step(), id));
-        }
+    void add(VolumeId id, UUID key) {
+        step().liveVolume(id);
         String name = state.nameOf(id);
         require(
                 !state.mirrors().byVolume().containsKey(id),
@@ -321,12 +297,8 @@ final class MirrorEdit {
                 next.points.replaceAll(point -> point.without(id));
                 next.volumes.remove(id);
                 if (isEmpty) {
-                    state =
-                            VolumeRules.delete(
-                                            step(),
-                                            new VolumeCommand.DeleteVolume(
-                                                    id, volume(id).accessEpoch()))
-                                    .state();
+                    var deletion = new VolumeCommand.DeleteVolume(id, volume(id).accessEpoch());
+                    accept(step().attempt(step -> VolumeRules.delete(step, deletion)));
                 }
             }
         }

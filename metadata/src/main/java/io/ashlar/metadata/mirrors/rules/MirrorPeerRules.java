@@ -6,7 +6,7 @@ import io.ashlar.metadata.mirrors.MirrorLimits;
 import io.ashlar.metadata.mirrors.MirrorPeer;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -23,26 +23,23 @@ final class MirrorPeerRules {
         MirrorPeer peer = command.peer();
         String start = "peer " + Names.quoted(peer.name()) + ": ";
         if (!Optional.ofNullable(book.peers().get(peer.name())).equals(command.expected())) {
-            return step.rejected(Reason.STALE, start + "it was changed meanwhile; try again");
+            throw Rejection.stale(start + "it was changed meanwhile; try again");
         }
         if (!Names.isName(peer.name())) {
-            return step.rejected(
-                    Reason.INVALID, start + "that name is not allowed; " + Names.NAME_RULE);
+            throw Rejection.invalid(start + "that name is not allowed; " + Names.NAME_RULE);
         }
         if (command.expected().isEmpty() && book.peers().size() >= Limits.MIRROR_PEERS_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "there are " + Limits.MIRROR_PEERS_MAX + " peers already; remove one");
         }
         if (MirrorQueries.hasExtras(step.state()) && !isWithinLimits(peer)) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     start + "an address or a credential is too long; pair the clusters again");
         }
-        return peer.link()
-                .map(link -> problem(step.state(), peer.name(), link))
-                .map(problem -> step.rejected(Reason.INVALID, start + problem))
-                .orElseGet(() -> step.applied(step.state().withMirrors(book.with(peer))));
+        peer.link()
+                .ifPresent(link ->
+                        Rejection.requireValid(start, problem(step.state(), peer.name(), link)));
+        return step.applied(step.state().withMirrors(book.with(peer)));
     }
 
     private static boolean isWithinLimits(MirrorPeer peer) {
@@ -81,14 +78,14 @@ final class MirrorPeerRules {
 
     static Result delete(Step step, MirrorCommand.DeleteMirrorPeer command) {
         MirrorBook book = step.state().mirrors();
-        return book.peers().containsKey(command.name())
-                ? step.applied(step.state().withMirrors(book.withoutPeer(command.name())))
-                : notFound(step, command.name());
+        if (!book.peers().containsKey(command.name())) {
+            throw notFound(command.name());
+        }
+        return step.applied(step.state().withMirrors(book.withoutPeer(command.name())));
     }
 
-    static Result notFound(Step step, String name) {
-        return step.rejected(
-                Reason.NOT_FOUND,
+    static Rejection notFound(String name) {
+        return Rejection.notFound(
                 "there is no peer "
                         + Names.quoted(name)
                         + "; list them with 'ashlar mirror peer list'");

@@ -12,12 +12,12 @@ import io.ashlar.metadata.mirrors.MirrorIncoming;
 import io.ashlar.metadata.mirrors.MirrorLimits;
 import io.ashlar.metadata.mirrors.MirrorObservations;
 import io.ashlar.metadata.mirrors.MirrorPoint;
-import io.ashlar.metadata.mirrors.rules.MirrorEdit.Refusal;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -58,12 +58,11 @@ public final class MirrorRules {
         MirrorBook book = state.mirrors();
         if (!Names.isName(command.name()) || !Names.isName(command.pool())) {
             String wrong = Names.isName(command.name()) ? command.pool() : command.name();
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "the name " + Names.quoted(wrong) + " is not allowed; " + Names.NAME_RULE);
         }
         if (!book.peers().containsKey(command.peer())) {
-            return MirrorPeerRules.notFound(step, command.peer());
+            throw MirrorPeerRules.notFound(command.peer());
         }
         boolean isSource = !command.volumes().isEmpty();
         String pool =
@@ -95,23 +94,19 @@ public final class MirrorRules {
                                 Mirror.Problems.NONE,
                                 false,
                                 MirrorExtras.NONE));
-        try {
-            edit.require(
-                    !book.all().containsKey(command.name()) && book.withId(command.id()).isEmpty(),
-                    Reason.EXISTS,
-                    "it exists already; choose another name");
-            edit.require(
-                    book.all().size() < Limits.MIRRORS_MAX,
-                    Reason.INVALID,
-                    "there are "
-                            + Limits.MIRRORS_MAX
-                            + " mirrors already; add the volumes to one of them");
-            configure(edit, command.settings());
-            if (isSource) {
-                setVolumes(edit, command.volumes());
-            }
-        } catch (Refusal refusal) {
-            return refusal.toResult(step);
+        edit.require(
+                !book.all().containsKey(command.name()) && book.withId(command.id()).isEmpty(),
+                Reason.EXISTS,
+                "it exists already; choose another name");
+        edit.require(
+                book.all().size() < Limits.MIRRORS_MAX,
+                Reason.INVALID,
+                "there are "
+                        + Limits.MIRRORS_MAX
+                        + " mirrors already; add the volumes to one of them");
+        configure(edit, command.settings());
+        if (isSource) {
+            setVolumes(edit, command.volumes());
         }
         return step.applied(state.withMirrors(book.with(edit.next.done())));
     }
@@ -120,20 +115,15 @@ public final class MirrorRules {
         MirrorBook book = step.state().mirrors();
         Mirror mirror = book.withId(command.mirror()).orElse(null);
         if (mirror == null) {
-            return step.rejected(
-                    Reason.NOT_FOUND,
+            throw Rejection.notFound(
                     "the mirror was deleted; list the others with 'ashlar mirror status'");
         }
         MirrorEdit edit = new MirrorEdit(step, command, mirror);
-        try {
-            checkConditions(edit, command);
-            dispatch(edit, command.change());
-            if (command.change() instanceof MirrorChange.TakePoint point
-                    && command.expectedRevision() == 0) {
-                recordRequest(edit, point.id());
-            }
-        } catch (Refusal refusal) {
-            return refusal.toResult(step);
+        checkConditions(edit, command);
+        dispatch(edit, command.change());
+        if (command.change() instanceof MirrorChange.TakePoint point
+                && command.expectedRevision() == 0) {
+            recordRequest(edit, point.id());
         }
         ControlState state =
                 withNewLayers(step.state(), edit.step().state(), command.held().keySet());
@@ -145,8 +135,7 @@ public final class MirrorRules {
     }
 
     /** Only a stale access epoch is {@link Reason#STALE}, because that makes the barrier retry. */
-    private static void checkConditions(MirrorEdit edit, MirrorCommand.ChangeMirror command)
-            throws Refusal {
+    private static void checkConditions(MirrorEdit edit, MirrorCommand.ChangeMirror command) {
         Set<VolumeId> toHold =
                 command.change() instanceof MirrorChange.BehindBarrier
                         ? edit.before.volumes().keySet()
@@ -155,12 +144,7 @@ public final class MirrorRules {
                 command.expectedRevision() == 0
                         || command.expectedRevision() == edit.before.revision();
         edit.requireCurrent(isCurrent && command.held().keySet().equals(toHold));
-        for (var held : command.held().entrySet()) {
-            VolumeRecord volume = edit.volume(held.getKey());
-            if (volume.accessEpoch() != held.getValue()) {
-                edit.accept(Refusals.staleEpoch(edit.step(), volume, held.getValue()));
-            }
-        }
+        command.held().forEach((id, epoch) -> Refusals.requireEpoch(edit.volume(id), epoch));
     }
 
     /** An owner resumes when it sees a new layer. */
@@ -176,7 +160,7 @@ public final class MirrorRules {
         return opened.isEmpty() ? after : after.withVolumes(opened);
     }
 
-    private static void dispatch(MirrorEdit edit, MirrorChange change) throws Refusal {
+    private static void dispatch(MirrorEdit edit, MirrorChange change) {
         switch (change) {
             case MirrorChange.Configure(var settings) -> configure(edit, settings);
             case MirrorChange.SetVolumes(var volumes) -> setVolumes(edit, volumes);
@@ -229,7 +213,7 @@ public final class MirrorRules {
         }
     }
 
-    private static MirrorPoint newest(MirrorEdit edit) throws Refusal {
+    private static MirrorPoint newest(MirrorEdit edit) {
         edit.require(
                 !edit.before.points().isEmpty(),
                 Reason.IN_USE,
@@ -239,7 +223,7 @@ public final class MirrorRules {
         return edit.before.points().getLast();
     }
 
-    private static void configure(MirrorEdit edit, Mirror.Settings settings) throws Refusal {
+    private static void configure(MirrorEdit edit, Mirror.Settings settings) {
         edit.require(
                 settings.rpoSeconds() >= Limits.RPO_SECONDS_MIN
                         && settings.rpoSeconds() <= Limits.RPO_SECONDS_MAX,
@@ -257,8 +241,7 @@ public final class MirrorRules {
 
     // ---- source
 
-    private static void setVolumes(MirrorEdit edit, SortedMap<VolumeId, UUID> volumes)
-            throws Refusal {
+    private static void setVolumes(MirrorEdit edit, SortedMap<VolumeId, UUID> volumes) {
         if (dropsOnlyWaiting(edit.before, volumes.keySet())) {
             edit.requireCurrent(
                     edit.before.volumes().keySet().stream()
@@ -291,7 +274,7 @@ public final class MirrorRules {
     }
 
     /** Only a worker's points are conditional on the revision. */
-    private static void recordRequest(MirrorEdit edit, UUID point) throws Refusal {
+    private static void recordRequest(MirrorEdit edit, UUID point) {
         if (edit.hasExtras()) {
             edit.require(
                     edit.next.extras.requested.size() < MirrorLimits.REQUESTED_MAX,
@@ -301,7 +284,7 @@ public final class MirrorRules {
         }
     }
 
-    private static void takePoint(MirrorEdit edit, UUID id, long millis) throws Refusal {
+    private static void takePoint(MirrorEdit edit, UUID id, long millis) {
         edit.requireRole(Role.SOURCE);
         edit.require(
                 edit.before.points().size() < Limits.MIRROR_POINTS_MAX,
@@ -313,7 +296,7 @@ public final class MirrorRules {
         }
     }
 
-    private static void acknowledge(MirrorEdit edit, Optional<UUID> point) throws Refusal {
+    private static void acknowledge(MirrorEdit edit, Optional<UUID> point) {
         edit.requireRole(Role.SOURCE, Role.DEMOTED);
         edit.next.offeredPool = Optional.empty();
         edit.next.acknowledged = point;
@@ -326,7 +309,7 @@ public final class MirrorRules {
         edit.retire(arrived - POINTS_KEPT);
     }
 
-    private static void supersede(MirrorEdit edit, UUID receiving) throws Refusal {
+    private static void supersede(MirrorEdit edit, UUID receiving) {
         edit.requireRole(Role.SOURCE, Role.DEMOTED);
         List<MirrorPoint> pending = edit.before.pendingPoints();
         int end = edit.before.point(receiving).map(pending::indexOf).orElse(0);
@@ -341,7 +324,7 @@ public final class MirrorRules {
 
     // ---- destination
 
-    private static void setPool(MirrorEdit edit, String name) throws Refusal {
+    private static void setPool(MirrorEdit edit, String name) {
         edit.requireRole(Role.DESTINATION);
         Optional<Pool> pool = edit.state().poolNamed(name);
         edit.require(
@@ -359,7 +342,7 @@ public final class MirrorRules {
         edit.next.pool = name;
     }
 
-    private static void rehearse(MirrorEdit edit, String suffix) throws Refusal {
+    private static void rehearse(MirrorEdit edit, String suffix) {
         for (var each : newest(edit).layers().entrySet()) {
             VolumeRecord volume = edit.volume(each.getKey());
             edit.accept(
@@ -376,7 +359,7 @@ public final class MirrorRules {
 
     // ---- changes of role
 
-    private static void promote(MirrorEdit edit, Role from) throws Refusal {
+    private static void promote(MirrorEdit edit, Role from) {
         edit.requireCurrent(edit.before.role() == from && from != Role.SOURCE);
         Set<VolumeId> kept = new TreeSet<>(newest(edit).layers().keySet());
         for (VolumeId id : edit.before.extras().waiting()) {
@@ -392,7 +375,7 @@ public final class MirrorRules {
         restartAs(edit, Role.SOURCE);
     }
 
-    private static void resync(MirrorEdit edit, MirrorChange.Resync change) throws Refusal {
+    private static void resync(MirrorEdit edit, MirrorChange.Resync change) {
         Mirror before = edit.before;
         edit.cancelTransfer();
         edit.returnToNewestPoint();
@@ -444,7 +427,7 @@ public final class MirrorRules {
         edit.next.problems = Mirror.Problems.NONE;
     }
 
-    private static void delete(MirrorEdit edit, Role from) throws Refusal {
+    private static void delete(MirrorEdit edit, Role from) {
         Mirror before = edit.before;
         edit.requireCurrent(before.role() == from);
         edit.cancelTransfer();
@@ -459,7 +442,7 @@ public final class MirrorRules {
 
     // ---- the worker's findings
 
-    private static void observe(MirrorEdit edit, MirrorObservations observed) throws Refusal {
+    private static void observe(MirrorEdit edit, MirrorObservations observed) {
         requireTexts(edit, observed.snapshotError(), observed.peerWarning());
         edit.require(
                 observed.namesOnPeer().values().stream().allMatch(Projects::isWellFormed),
@@ -468,7 +451,7 @@ public final class MirrorRules {
         edit.next.extras.observed = observed;
     }
 
-    private static void requireTexts(MirrorEdit edit, String... texts) throws Refusal {
+    private static void requireTexts(MirrorEdit edit, String... texts) {
         edit.require(
                 !edit.hasExtras()
                         || Stream.of(texts)

@@ -8,13 +8,10 @@ import io.ashlar.metadata.mirrors.MirrorChange;
 import io.ashlar.metadata.mirrors.MirrorLimits;
 import io.ashlar.metadata.mirrors.MirrorPoint;
 import io.ashlar.metadata.mirrors.MirrorSnapshot;
-import io.ashlar.metadata.mirrors.rules.MirrorEdit.Refusal;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Result;
-import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.SnapshotRecord;
@@ -31,7 +28,7 @@ final class MirrorSnapshotRules {
     private MirrorSnapshotRules() {}
 
     /** Refuses a snapshot before its transfer if it could not be kept, or would hinder points. */
-    static void check(MirrorEdit edit, VolumeId id, MirrorSnapshot snapshot) throws Refusal {
+    static void check(MirrorEdit edit, VolumeId id, MirrorSnapshot snapshot) {
         VolumeRecord volume = edit.volume(id);
         edit.require(
                 volume.layers().snapshots().size() + MirrorLimits.POINT_RESERVE
@@ -44,14 +41,11 @@ final class MirrorSnapshotRules {
                 "volume "
                         + volume.name()
                         + " depends on too long a chain here; delete old snapshots");
-        Step step = edit.step();
-        Result trial = frozen(edit, volume, snapshot);
-        edit.accept(
-                trial.outcome() instanceof Outcome.Rejected ? trial : step.applied(step.state()));
+        frozen(edit, volume, snapshot); // only as a trial
     }
 
     /** Makes the volume's contents the snapshot. */
-    static void receive(MirrorEdit edit, VolumeId id, MirrorSnapshot snapshot) throws Refusal {
+    static void receive(MirrorEdit edit, VolumeId id, MirrorSnapshot snapshot) {
         VolumeRecord volume = edit.volume(id);
         edit.accept(frozen(edit, volume, snapshot));
         share(edit, id, volume.layer());
@@ -59,19 +53,17 @@ final class MirrorSnapshotRules {
     }
 
     /** Unlike a point, it counts towards quotas as if its user had taken it here. */
-    private static Result frozen(MirrorEdit edit, VolumeRecord volume, MirrorSnapshot snapshot)
-            throws Refusal {
+    private static Result frozen(MirrorEdit edit, VolumeRecord volume, MirrorSnapshot snapshot) {
         requireValid(edit, snapshot);
         String name =
                 volume.layers().snapshotNamed(snapshot.name()).isEmpty()
                         ? snapshot.name()
                         : substitute(volume, snapshot.name());
-        edit.accept(
-                LayerChecks.newSnapshotRefusal(
-                        edit.step(),
-                        volume,
-                        name,
-                        1 + MirrorLimits.POINT_RESERVE * edit.next.volumes.size()));
+        LayerChecks.checkNewSnapshot(
+                edit.step(),
+                volume,
+                name,
+                1 + MirrorLimits.POINT_RESERVE * edit.next.volumes.size());
         VolumeLayers layers = volume.layers().frozen(name, volume.bytes(), snapshot.millis());
         SnapshotRecord taken = layers.snapshotNamed(name).orElseThrow();
         ControlState state = edit.state();
@@ -92,7 +84,7 @@ final class MirrorSnapshotRules {
                 next);
     }
 
-    private static void requireValid(MirrorEdit edit, MirrorSnapshot snapshot) throws Refusal {
+    private static void requireValid(MirrorEdit edit, MirrorSnapshot snapshot) {
         edit.require(
                 Names.isName(snapshot.name())
                         && MirrorAttributeRules.areLabels(
@@ -112,7 +104,7 @@ final class MirrorSnapshotRules {
         edit.next.extras.sharedSnapshots.computeIfAbsent(id, _ -> new TreeSet<>()).add(layer);
     }
 
-    static void align(MirrorEdit edit, MirrorChange.AlignSnapshots change) throws Refusal {
+    static void align(MirrorEdit edit, MirrorChange.AlignSnapshots change) {
         VolumeId id = change.volume();
         edit.requireRole(Mirror.Role.DESTINATION);
         edit.requireCurrent(edit.next.volumes.containsKey(id));
@@ -134,8 +126,7 @@ final class MirrorSnapshotRules {
      * Protection is never removed, and a snapshot that is locked or this cluster's own keeps its
      * name.
      */
-    private static void update(MirrorEdit edit, VolumeId id, long layer, MirrorSnapshot wanted)
-            throws Refusal {
+    private static void update(MirrorEdit edit, VolumeId id, long layer, MirrorSnapshot wanted) {
         requireValid(edit, wanted);
         VolumeRecord volume = edit.volume(id);
         VolumeLayers layers = volume.layers();
@@ -163,8 +154,7 @@ final class MirrorSnapshotRules {
                                 isAvailable ? wanted.name() : snapshot.name(),
                                 snapshot.isProtected() || wanted.isProtected())
                         .withLabels(wanted.labels());
-        edit.accept(
-                edit.constrained(edit.state().withVolume(volume.with(layers.changed(changed)))));
+        edit.setState(edit.state().withVolume(volume.with(layers.changed(changed))));
         share(edit, id, layer);
     }
 

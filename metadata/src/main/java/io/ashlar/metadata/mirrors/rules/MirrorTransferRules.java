@@ -8,7 +8,6 @@ import io.ashlar.metadata.mirrors.MirrorExtras;
 import io.ashlar.metadata.mirrors.MirrorIncoming;
 import io.ashlar.metadata.mirrors.MirrorLimits;
 import io.ashlar.metadata.mirrors.MirrorPoint;
-import io.ashlar.metadata.mirrors.rules.MirrorEdit.Refusal;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Step;
@@ -25,7 +24,7 @@ import java.util.UUID;
 final class MirrorTransferRules {
     private MirrorTransferRules() {}
 
-    static void addCopy(MirrorEdit edit, MirrorChange.AddCopy change) throws Refusal {
+    static void addCopy(MirrorEdit edit, MirrorChange.AddCopy change) {
         edit.requireRole(Role.DESTINATION);
         edit.require(
                 !edit.hasExtras() || edit.next.volumes.size() < MirrorLimits.MEMBERS_MAX,
@@ -36,8 +35,7 @@ final class MirrorTransferRules {
         edit.add(new VolumeId(step.state().nextVolumeId()), change.key());
     }
 
-    static void begin(MirrorEdit edit, MirrorChange.Begin change, MirrorIncoming incoming)
-            throws Refusal {
+    static void begin(MirrorEdit edit, MirrorChange.Begin change, MirrorIncoming incoming) {
         Set<VolumeId> volumes = change.sizes().keySet();
         edit.requireRole(Role.DESTINATION);
         edit.requireCurrent(
@@ -89,14 +87,14 @@ final class MirrorTransferRules {
         edit.dropCopies(kept);
     }
 
-    private static Mirror.Transfer running(MirrorEdit edit, UUID stream) throws Refusal {
+    private static Mirror.Transfer running(MirrorEdit edit, UUID stream) {
         Optional<Mirror.Transfer> transfer =
                 edit.before.transfer().filter(each -> each.stream().equals(stream));
         edit.requireCurrent(transfer.isPresent());
         return transfer.orElseThrow();
     }
 
-    static void progress(MirrorEdit edit, MirrorChange.Progress change) throws Refusal {
+    static void progress(MirrorEdit edit, MirrorChange.Progress change) {
         Mirror.Transfer old = running(edit, change.stream());
         edit.next.transfer =
                 Optional.of(
@@ -110,12 +108,12 @@ final class MirrorTransferRules {
         edit.next.extras.isStalled &= change.done().equals(old.done());
     }
 
-    static void stall(MirrorEdit edit, UUID stream) throws Refusal {
+    static void stall(MirrorEdit edit, UUID stream) {
         running(edit, stream);
         edit.next.extras.isStalled = true;
     }
 
-    static void finish(MirrorEdit edit, MirrorChange.Finish change) throws Refusal {
+    static void finish(MirrorEdit edit, MirrorChange.Finish change) {
         Mirror.Transfer transfer = running(edit, change.stream());
         MirrorIncoming incoming = edit.before.extras().incoming();
         MirrorExtras.Draft extras = edit.next.extras;

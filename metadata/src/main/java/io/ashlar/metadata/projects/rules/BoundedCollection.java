@@ -198,7 +198,7 @@ public enum BoundedCollection {
                 });
     }
 
-    /** As in {@code HostRules.hasRoomForMappings}. */
+    /** As in {@code HostRules.requireRoomForMappings}. */
     private static void countMappings(ControlState state, ObjLongConsumer<String> add) {
         countSum(state, Sum.KEPT_MAPPINGS, add);
         state.mappings()

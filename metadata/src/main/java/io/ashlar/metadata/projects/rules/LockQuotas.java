@@ -3,13 +3,11 @@ package io.ashlar.metadata.projects.rules;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.locks.Deadline;
 import io.ashlar.metadata.model.Command;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.projects.ProjectAmounts;
 import io.ashlar.metadata.projects.Projects;
-import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.StateChange;
-import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ProjectUsage;
@@ -43,11 +41,11 @@ public final class LockQuotas {
         return sum;
     }
 
-    public static @Nullable Result refusal(Step step, Command command, StateChange change) {
+    public static void check(Command command, StateChange change) {
         ControlState before = change.before();
         ControlState after = change.after();
         if (after.projects().all().isEmpty() || Shares.protectsData(command)) {
-            return null;
+            return;
         }
         SortedMap<String, Long> longest = new TreeMap<>();
         for (String name : change.schedules()) {
@@ -85,15 +83,13 @@ public final class LockQuotas {
                             ? null
                             : problem(change, each.getKey(), project.quotas(), each.getValue());
             if (problem != null) {
-                return step.rejected(
-                        Reason.QUOTA,
+                throw Rejection.quota(
                         "project "
                                 + each.getKey()
                                 + problem
                                 + ", or have an administrator raise the quota");
             }
         }
-        return null;
     }
 
     /** Backups and mirrors take snapshots beyond the quotas, and a tenant can keep those. */

@@ -3,11 +3,10 @@ package io.ashlar.metadata.projects.rules;
 import io.ashlar.metadata.locks.LockCommand;
 import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.projects.ProjectAmounts;
 import io.ashlar.metadata.projects.Projects;
-import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -52,11 +51,11 @@ public final class ProjectQuotas {
 
     private ProjectQuotas() {}
 
-    public static @Nullable Result refusal(Step step, Command command, StateChange change) {
+    public static void check(Step step, Command command, StateChange change) {
         ControlState before = change.before();
         ControlState after = change.after();
         if (after.projects().all().isEmpty()) {
-            return null;
+            return;
         }
         SortedSet<String> hosts =
                 SortedMaps.changedKeys(before.projects().hosts(), after.projects().hosts());
@@ -74,14 +73,11 @@ public final class ProjectQuotas {
                                     formerUsage(command, usage(before, name, !hosts.isEmpty())),
                                     usage(after, name, !hosts.isEmpty()));
             if (excess != null) {
-                return step.rejected(Reason.QUOTA, "project " + name + " would have " + excess);
+                throw Rejection.quota("project " + name + " would have " + excess);
             }
         }
-        Result refusal =
-                tooMany(step, "host groups", step.state().hostGroups(), after.hostGroups());
-        return refusal != null
-                ? refusal
-                : tooMany(step, "schedules", step.state().schedules(), after.schedules());
+        checkCount("host groups", step.state().hostGroups(), after.hostGroups());
+        checkCount("schedules", step.state().schedules(), after.schedules());
     }
 
     /**
@@ -154,8 +150,8 @@ public final class ProjectQuotas {
         return null;
     }
 
-    private static <V> @Nullable Result tooMany(
-            Step step, String kind, SortedMap<String, V> before, SortedMap<String, V> after) {
+    private static <V> void checkCount(
+            String kind, SortedMap<String, V> before, SortedMap<String, V> after) {
         for (String name : SortedMaps.changedKeys(before, after)) {
             String project = Projects.projectOf(name);
             if (!project.isEmpty()
@@ -165,8 +161,7 @@ public final class ProjectQuotas {
                                     .filter(project::equals)
                                     .count()
                             > Limits.GROUPS_AND_SCHEDULES_PER_PROJECT_MAX) {
-                return step.rejected(
-                        Reason.QUOTA,
+                throw Rejection.quota(
                         "project "
                                 + project
                                 + " has "
@@ -176,6 +171,5 @@ public final class ProjectQuotas {
                                 + " already; delete one");
             }
         }
-        return null;
     }
 }

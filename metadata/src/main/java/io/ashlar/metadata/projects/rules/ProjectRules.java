@@ -1,14 +1,13 @@
 package io.ashlar.metadata.projects.rules;
 
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.hosts.rules.HostRules;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.projects.ProjectAmounts;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.projects.Projects;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.rules.Step;
@@ -23,7 +22,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Commands about projects and their hosts. */
 public final class ProjectRules {
@@ -47,8 +45,7 @@ public final class ProjectRules {
         if (!Names.isName(name)
                 || name.length() > Limits.PROJECT_NAME_MAX
                 || name.equals(RESERVED_NAME)) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     Names.quoted(name)
                             + " is not a valid project name; use 1 to "
                             + Limits.PROJECT_NAME_MAX
@@ -57,29 +54,28 @@ public final class ProjectRules {
         SortedMap<String, Projects.Project> all = step.state().projects().all();
         Projects.Project present = all.get(name);
         if (present != null) {
-            return present.quotas().equals(command.quotas())
-                    ? step.applied(step.state())
-                    : step.rejected(
-                            Reason.EXISTS,
-                            "project "
-                                    + name
-                                    + " exists with other quotas; change them with 'ashlar project set'");
+            if (!present.quotas().equals(command.quotas())) {
+                throw Rejection.exists(
+                        "project "
+                                + name
+                                + " exists with other quotas; change them with 'ashlar project set'");
+            }
+            return step.applied(step.state());
         }
-        return all.size() >= Limits.PROJECTS_MAX
-                ? step.rejected(
-                        Reason.INVALID,
-                        "the cluster has " + Limits.PROJECTS_MAX + " projects already; delete one")
-                : put(step, name, new Projects.Project(step.index(), command.quotas()));
+        if (all.size() >= Limits.PROJECTS_MAX) {
+            throw Rejection.invalid(
+                    "the cluster has " + Limits.PROJECTS_MAX + " projects already; delete one");
+        }
+        return put(step, name, new Projects.Project(step.index(), command.quotas()));
     }
 
     static Result setQuotas(Step step, ProjectCommand.SetQuotas command) {
         Projects.Project present = step.state().projects().all().get(command.project());
-        return present == null
-                ? notFound(step, command.project())
-                : put(
-                        step,
-                        command.project(),
-                        new Projects.Project(present.index(), command.quotas()));
+        if (present == null) {
+            throw notFound(command.project());
+        }
+        return put(
+                step, command.project(), new Projects.Project(present.index(), command.quotas()));
     }
 
     private static Result put(Step step, String name, Projects.Project project) {
@@ -90,8 +86,7 @@ public final class ProjectRules {
                 || quotas.hosts() < 0
                 || quotas.snapshotBytes() < 0
                 || quotas.lockSeconds() < 0) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "a quota is negative; give 0 or more, or leave it out for no limit");
         }
         Projects projects = step.state().projects();
@@ -105,7 +100,7 @@ public final class ProjectRules {
         String project = command.project();
         var all = new TreeMap<>(state.projects().all());
         if (all.remove(project) == null) {
-            return notFound(step, project);
+            throw notFound(project);
         }
         Optional<String> member =
                 Stream.of(
@@ -134,15 +129,15 @@ public final class ProjectRules {
                                         .map(host -> "host " + host))
                         .flatMap(members -> members)
                         .findFirst();
-        return member.isPresent()
-                ? step.rejected(
-                        Reason.IN_USE,
-                        "project "
-                                + project
-                                + " still has "
-                                + member.get()
-                                + "; remove everything from the project first")
-                : step.applied(state.withProjects(state.projects().withAll(all)));
+        if (member.isPresent()) {
+            throw Rejection.inUse(
+                    "project "
+                            + project
+                            + " still has "
+                            + member.get()
+                            + "; remove everything from the project first");
+        }
+        return step.applied(state.withProjects(state.projects().withAll(all)));
     }
 
     private static Stream<String> members(String project, String kind, Stream<String> names) {
@@ -153,15 +148,12 @@ public final class ProjectRules {
     static Result assignHost(Step step, ProjectCommand.AssignHost command) {
         ControlState state = step.state();
         if (!state.projects().all().containsKey(command.project())) {
-            return notFound(step, command.project());
+            throw notFound(command.project());
         }
-        if (!state.hosts().containsKey(command.host())) {
-            return HostRules.unknownHost(step, command.host());
-        }
+        step.host(command.host());
         String present = state.projects().ofHost(command.host());
         if (!present.isEmpty() && !present.equals(command.project())) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     "host "
                             + command.host()
                             + " is in project "
@@ -212,15 +204,15 @@ public final class ProjectRules {
      * Refuses a schedule with a volume of another project. A schedule snapshots all its volumes or
      * none, so one project's quota would stop the snapshots of the others.
      */
-    public static @Nullable Result scheduleRefusal(Step step, StateChange change) {
+    public static void checkSchedules(StateChange change) {
         ControlState after = change.after();
         if (after.projects().all().isEmpty()) {
-            return null;
+            return;
         }
         SortedSet<String> changed = change.schedules();
         List<VolumeId> moved = change.movedVolumes();
         if (changed.isEmpty() && moved.isEmpty()) {
-            return null;
+            return;
         }
         for (SnapshotSchedule schedule : after.schedules().values()) {
             Collection<VolumeId> suspects =
@@ -232,8 +224,7 @@ public final class ProjectRules {
                 if (volume != null
                         && !Projects.projectOf(volume.name())
                                 .equals(Projects.projectOf(schedule.name()))) {
-                    return step.rejected(
-                            Reason.INVALID,
+                    throw Rejection.invalid(
                             "schedule "
                                     + schedule.name()
                                     + " and its volume "
@@ -242,12 +233,10 @@ public final class ProjectRules {
                 }
             }
         }
-        return null;
     }
 
-    public static Result notFound(Step step, String project) {
-        return step.rejected(
-                Reason.NOT_FOUND,
+    public static Rejection notFound(String project) {
+        return Rejection.notFound(
                 "there is no project "
                         + Names.quoted(project)
                         + "; list them with 'ashlar project list'");

@@ -6,6 +6,7 @@ import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.projects.Projects;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.rules.Step;
@@ -32,36 +33,33 @@ final class ProjectScope {
         ControlState state = step.state();
         String project = command.project();
         if (!state.projects().all().containsKey(project)) {
-            return ProjectRules.notFound(step, project);
+            throw ProjectRules.notFound(project);
         }
         ControlState view = ProjectView.of(state, project);
         Result trial = step.on(view).withoutQuotas().nested(command.change());
-        if (trial.outcome() instanceof Outcome.Rejected rejected) {
-            return step.rejected(rejected.reason(), rejected.message());
-        }
         if (!isConfined(view, trial.state()) || changesPriority(view, trial.state())) {
-            return forbidden(step);
+            throw forbidden();
         }
         SortedSet<String> newHosts = new TreeSet<>(trial.state().hosts().keySet());
         newHosts.removeAll(view.hosts().keySet());
         // Creating a host that exists succeeds, which must not take it from its project.
         if (newHosts.stream().anyMatch(state.hosts()::containsKey)) {
-            return conflict(step, Reason.EXISTS);
+            throw conflict(Reason.EXISTS);
         }
         Command qualified = QualifiedNames.of(command.change(), project);
         // The enclosing command checks the quotas, so that their rejections keep their text.
-        Result result = step.withoutQuotas().nested(qualified);
+        Result result = step.withoutQuotas().attempt(inner -> inner.nested(qualified));
         if (result.outcome() instanceof Outcome.Rejected rejected) {
-            return conflict(step, rejected.reason());
+            throw conflict(rejected.reason());
         }
         if (!createsOnlyIn(project, new StateChange(state, result.state()))) {
-            return forbidden(step);
+            throw forbidden();
         }
         Projects projects = result.state().projects();
         for (String host : newHosts) {
             projects = projects.withHosts(SortedMaps.with(projects.hosts(), host, project));
         }
-        result = new Result(result.state().withProjects(projects), result.outcome());
+        result = result.with(result.state().withProjects(projects));
         return step.isVersion3() ? SettingRules.ofProject(step, qualified, result) : result;
     }
 
@@ -134,14 +132,14 @@ final class ProjectScope {
         return volume.anyHostLun() >= 0 && formerLun < 0;
     }
 
-    private static Result conflict(Step step, Reason reason) {
-        return step.rejected(
+    private static Rejection conflict(Reason reason) {
+        return new Rejection(
                 reason,
                 "this conflicts with an initiator name, LUN, mapping, clone or limit outside the project; choose another name or LUN, or ask an administrator");
     }
 
-    private static Result forbidden(Step step) {
-        return step.rejected(
+    private static Rejection forbidden() {
+        return new Rejection(
                 Reason.FORBIDDEN,
                 "this affects the whole cluster, which a project's token cannot; ask an administrator");
     }

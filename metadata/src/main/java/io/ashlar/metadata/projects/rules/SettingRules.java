@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.QosLimits;
 import io.ashlar.metadata.model.SortedMaps;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.projects.SettingOwners;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.rules.Step;
@@ -116,12 +117,10 @@ public final class SettingRules {
         }
         String problem = problem(step.state(), command);
         if (problem != null) {
-            return step.rejected(Reason.FORBIDDEN, problem);
+            throw new Rejection(Reason.FORBIDDEN, problem);
         }
         ControlState after = result.state();
-        return new Result(
-                after.withProjects(after.projects().with(owned(step.state(), command))),
-                result.outcome());
+        return result.with(after.withProjects(after.projects().with(owned(step.state(), command))));
     }
 
     private static @Nullable String problem(ControlState state, Command command) {

@@ -9,14 +9,13 @@ import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.projects.ProjectCommand;
-import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the collections of the control state, and each project's share of them (ADR 36). Only a
@@ -25,17 +24,12 @@ import org.jspecify.annotations.Nullable;
 public final class Shares {
     private Shares() {}
 
-    public static @Nullable Result refusal(Step step, Command command, ControlState after) {
+    public static void check(Step step, Command command, ControlState after) {
         for (BoundedCollection collection : BoundedCollection.values()) {
-            Result refusal =
-                    isExempt(command, collection)
-                            ? null
-                            : refusal(step, collection, after, extra(command, collection));
-            if (refusal != null) {
-                return refusal;
+            if (!isExempt(command, collection)) {
+                check(step, collection, after, extra(command, collection));
             }
         }
-        return null;
     }
 
     /**
@@ -79,25 +73,42 @@ public final class Shares {
         };
     }
 
-    public static @Nullable Result refusal(
-            Step step, BoundedCollection collection, ControlState after) {
-        return refusal(step, collection, after, 0);
+    public static boolean hasRoom(Step step, BoundedCollection collection, ControlState after) {
+        try {
+            check(step, collection, after, 0);
+            return true;
+        } catch (Rejection _) {
+            return false;
+        }
     }
 
-    private static @Nullable Result refusal(
+    private static Rejection excess(
+            Reason reason, String owner, long max, BoundedCollection collection) {
+        return new Rejection(
+                reason,
+                owner
+                        + " may have "
+                        + max
+                        + " "
+                        + collection.noun
+                        + ", and this would be more; "
+                        + collection.remedy);
+    }
+
+    private static void check(
             Step step, BoundedCollection collection, ControlState after, long extra) {
         if (!collection.mayHaveGrown(step.state(), after)) {
-            return null;
+            return;
         }
         Map<String, Long> amounts = collection.amounts(after);
         long total = total(amounts);
         long share = collection.max / Limits.PROJECT_SHARE_DIVISOR + extra;
         if (total <= share) {
-            return null;
+            return;
         }
         Map<String, Long> former = collection.amounts(step.state());
         if (total <= total(former)) {
-            return null;
+            return;
         }
         Optional<String> above =
                 amounts.entrySet().stream()
@@ -110,36 +121,15 @@ public final class Shares {
                         .map(Map.Entry::getKey)
                         .min(Comparator.naturalOrder());
         if (above.isPresent()) {
-            return step.rejected(
-                    Reason.QUOTA,
-                    "a project may have "
-                            + share
-                            + " "
-                            + collection.noun
-                            + ", and this would be more; "
-                            + collection.remedy);
+            throw excess(Reason.QUOTA, "a project", share, collection);
         }
         long together = collection.max - collection.max / Limits.ADMIN_RESERVE_DIVISOR + extra;
         if (ofProjects(amounts) > Math.max(together, ofProjects(former))) {
-            return step.rejected(
-                    Reason.QUOTA,
-                    "all projects together may have "
-                            + together
-                            + " "
-                            + collection.noun
-                            + ", and this would be more; "
-                            + collection.remedy);
+            throw excess(Reason.QUOTA, "all projects together", together, collection);
         }
-        return total > collection.max
-                ? step.rejected(
-                        Reason.INVALID,
-                        "the cluster may have "
-                                + collection.max
-                                + " "
-                                + collection.noun
-                                + ", and this would be more; "
-                                + collection.remedy)
-                : null;
+        if (total > collection.max) {
+            throw excess(Reason.INVALID, "the cluster", collection.max, collection);
+        }
     }
 
     private static long total(Map<String, Long> amounts) {

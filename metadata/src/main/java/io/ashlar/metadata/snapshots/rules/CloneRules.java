@@ -6,9 +6,8 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.metadata.hosts.rules.HostRules;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -35,24 +34,18 @@ public final class CloneRules {
     private CloneRules() {}
 
     public static Result clone(Step step, SnapshotCommand.CloneVolume command) {
-        VolumeRecord source = step.state().volumes().get(command.source());
-        if (source == null) {
-            return Refusals.noVolume(step, command.source());
-        }
+        VolumeRecord source = step.volume(command.source());
         if (source.isInTrash()) {
-            return deleted(step, source);
+            throw deleted(source);
         }
         Draft draft = new Draft(command.name(), command.owner(), command.lun(), Optional.empty());
         return ofSnapshot(step, draft, source, command.layer(), 0);
     }
 
     public static Result clone(Step step, SnapshotCommand.CreateClone command) {
-        VolumeRecord source = step.state().volumes().get(command.source());
-        if (source == null) {
-            return Refusals.noVolume(step, command.source());
-        }
+        VolumeRecord source = step.volume(command.source());
         if (command.layer() == 0 ? source.isTrashed() : source.isInTrash()) {
-            return deleted(step, source);
+            throw deleted(source);
         }
         Draft draft =
                 new Draft(
@@ -70,38 +63,25 @@ public final class CloneRules {
         return LabelRules.labelCreated(step, created, command.labels());
     }
 
-    private static Result deleted(Step step, VolumeRecord source) {
-        return step.rejected(
-                Reason.STALE,
+    private static Rejection deleted(VolumeRecord source) {
+        return Rejection.stale(
                 "volume " + source.name() + " was deleted meanwhile; restore it first");
     }
 
     private static Result ofSnapshot(
             Step step, Draft draft, VolumeRecord source, long layer, long bytes) {
-        SnapshotRecord snapshot = source.layers().snapshots().get(layer);
-        return snapshot == null
-                ? LayerChecks.noSnapshot(step, source)
-                : create(
-                        step, draft, source, snapshot.layers(source.id()), snapshot.bytes(), bytes);
+        SnapshotRecord snapshot = LayerChecks.snapshot(source, layer);
+        return create(step, draft, source, snapshot.layers(source.id()), snapshot.bytes(), bytes);
     }
 
     /** Freezes the source's newest layer without a snapshot; its owner holds I/O meanwhile. */
     private static Result ofVolume(
             Step step, Draft draft, VolumeRecord source, SnapshotCommand.CreateClone command) {
-        if (source.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, source, command.expectedAccessEpoch());
-        }
-        Result refusal = Refusals.importInProgress(step, source);
-        if (refusal != null) {
-            return refusal;
-        }
+        Refusals.requireEpoch(source, command.expectedAccessEpoch());
+        Refusals.requireNoImport(step, source);
         List<LayerSpan> spans = source.layers().layers(source.id());
         Result created = create(step, draft, source, spans, source.bytes(), command.bytes());
-        return created.outcome() instanceof Outcome.Applied
-                ? new Result(
-                        created.state().withVolume(source.with(source.layers().opened())),
-                        created.outcome())
-                : created;
+        return created.with(created.state().withVolume(source.with(source.layers().opened())));
     }
 
     /**
@@ -122,26 +102,12 @@ public final class CloneRules {
         if (problem == null && bytes < sourceBytes) {
             problem = bytes + " bytes; use at least the " + sourceBytes + " bytes of its source";
         }
-        if (problem != null) {
-            return step.rejected(
-                    Reason.INVALID, "volume " + Names.quoted(draft.name()) + ": " + problem);
-        }
-        Result refusal = VolumeRules.nameRefusal(step, draft.name());
-        if (refusal == null) {
-            refusal = Refusals.moveInProgress(step, source);
-        }
-        if (refusal == null) {
-            refusal = VolumeRules.tooMany(step);
-        }
-        if (refusal == null) {
-            refusal = VolumeRules.badPlace(step, draft.name(), draft.owner(), draft.lun());
-        }
-        if (refusal == null) {
-            refusal = LayerChecks.tooDeep(step, draft.name(), spans);
-        }
-        if (refusal != null) {
-            return refusal;
-        }
+        Rejection.requireValid("volume " + Names.quoted(draft.name()) + ": ", problem);
+        VolumeRules.checkName(step, draft.name());
+        Refusals.requireNoMove(step, source);
+        VolumeRules.checkCount(step);
+        VolumeRules.checkPlace(step, draft.name(), draft.owner(), draft.lun());
+        LayerChecks.checkDepth(step, draft.name(), spans);
         ControlState state = step.state();
         VolumeId id = new VolumeId(state.nextVolumeId());
         VolumeRecord clone =

@@ -3,8 +3,8 @@ package io.ashlar.metadata.snapshots.rules;
 import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.common.crypt.Secret;
 import io.ashlar.metadata.model.Limits;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -20,26 +20,15 @@ public final class CopyPointRules {
 
     /** The owner holds writes meanwhile, as for a snapshot. */
     public static Result take(Step step, SnapshotCommand.TakeCopyPoint command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
-        Result refusal = Refusals.importInProgress(step, volume);
-        if (refusal != null) {
-            return refusal;
-        }
+        VolumeRecord volume = step.volume(command.volume(), command.expectedAccessEpoch());
+        Refusals.requireNoImport(step, volume);
         if (command.key() instanceof CopyPointKey.Clear(Secret key)
                 && key.length() != CopyPointRecord.KEY_BYTES) {
-            return step.rejected(
-                    Reason.INVALID, "a key of " + key.length() + " bytes; make another");
+            throw Rejection.invalid("a key of " + key.length() + " bytes; make another");
         }
         if (volume.layers().copyPoints().size() >= Limits.COPY_POINTS_PER_VOLUME_MAX
                 || step.state().volumeTable().total(Sum.COPY_POINTS) >= Limits.COPY_POINTS_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "volume "
                             + volume.name()
                             + ": too many token copies were started recently; copy with reads and writes, or wait a few minutes");
@@ -51,18 +40,14 @@ public final class CopyPointRules {
 
     /** A copy point first becomes unreadable and is removed by a second command. Idempotent. */
     static Result end(Step step, SnapshotCommand.EndCopyPoint command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
+        VolumeRecord volume = step.volume(command.volume());
         CopyPointRecord point = volume.layers().copyPoints().get(command.layer());
         if (point == null || point.isOver() != command.isOver()) {
-            return step.rejected(Reason.STALE, "it has ended already; nothing is left to do");
+            throw Rejection.stale("it has ended already; nothing is left to do");
         }
         if (PoolMoves.needs(step.state(), volume.id(), command.layer())) {
-            return step.rejected(Reason.IN_USE, "it is being copied to another pool");
+            throw Rejection.inUse("it is being copied to another pool");
         }
-        return step.applied(
-                step.state().withVolume(volume.with(volume.layers().ended(command.layer()))));
+        return step.applied(volume.with(volume.layers().ended(command.layer())));
     }
 }

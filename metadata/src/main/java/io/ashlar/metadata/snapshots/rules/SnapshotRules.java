@@ -2,9 +2,8 @@ package io.ashlar.metadata.snapshots.rules;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.hosts.rules.HostRules;
-import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -55,37 +54,20 @@ public final class SnapshotRules {
     /** Freezes all of the volumes, or none. */
     static Result take(Step step, SnapshotCommand.TakeSnapshots command) {
         ControlState state = step.state();
-        if (!Names.isName(command.name())) {
-            return step.rejected(
-                    Reason.INVALID,
-                    "snapshot " + Names.quoted(command.name()) + ": " + Names.NAME_RULE);
-        }
+        LayerChecks.checkSnapshotName(command.name());
         Set<VolumeId> seen = new HashSet<>();
         if (command.volumes().isEmpty()) {
-            return step.rejected(Reason.INVALID, "a snapshot of no volume; name at least one");
+            throw Rejection.invalid("a snapshot of no volume; name at least one");
         }
         for (SnapshotCommand.TakeSnapshots.Part part : command.volumes()) {
-            VolumeRecord volume = state.volumes().get(part.volume());
-            if (volume == null) {
-                return Refusals.noVolume(step, part.volume());
-            }
+            VolumeRecord volume = step.volume(part.volume());
             if (!seen.add(part.volume())) {
-                return step.rejected(
-                        Reason.INVALID,
+                throw Rejection.invalid(
                         "volume " + volume.name() + " is named twice; name it once");
             }
-            if (volume.accessEpoch() != part.expectedAccessEpoch()) {
-                return Refusals.staleEpoch(step, volume, part.expectedAccessEpoch());
-            }
-            Result refusal = Refusals.importInProgress(step, volume);
-            if (refusal == null) {
-                refusal =
-                        LayerChecks.newSnapshotRefusal(
-                                step, volume, command.name(), command.volumes().size());
-            }
-            if (refusal != null) {
-                return refusal;
-            }
+            Refusals.requireEpoch(volume, part.expectedAccessEpoch());
+            Refusals.requireNoImport(step, volume);
+            LayerChecks.checkNewSnapshot(step, volume, command.name(), command.volumes().size());
         }
         for (SnapshotCommand.TakeSnapshots.Part part : command.volumes()) {
             VolumeRecord volume = state.volume(part.volume());
@@ -102,23 +84,13 @@ public final class SnapshotRules {
     }
 
     static Result change(Step step, SnapshotCommand.ChangeSnapshot command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        SnapshotRecord snapshot = volume.layers().snapshots().get(command.layer());
-        if (snapshot == null) {
-            return LayerChecks.noSnapshot(step, volume);
-        }
+        VolumeRecord volume = step.volume(command.volume());
+        SnapshotRecord snapshot = LayerChecks.snapshot(volume, command.layer());
         String name = command.name().orElse(snapshot.name());
-        if (!Names.isName(name)) {
-            return step.rejected(
-                    Reason.INVALID, "snapshot " + Names.quoted(name) + ": " + Names.NAME_RULE);
-        }
+        LayerChecks.checkSnapshotName(name);
         Optional<SnapshotRecord> namesake = volume.layers().snapshotNamed(name);
         if (namesake.isPresent() && namesake.get().layer() != snapshot.layer()) {
-            return step.rejected(
-                    Reason.EXISTS,
+            throw Rejection.exists(
                     "volume "
                             + volume.name()
                             + " has another snapshot "
@@ -127,7 +99,7 @@ public final class SnapshotRules {
         }
         SnapshotRecord changed =
                 snapshot.with(name, command.isProtected().orElse(snapshot.isProtected()));
-        return step.applied(step.state().withVolume(volume.with(volume.layers().changed(changed))));
+        return step.applied(volume.with(volume.layers().changed(changed)));
     }
 
     /**
@@ -143,32 +115,23 @@ public final class SnapshotRules {
     }
 
     private static Result delete(Step step, VolumeId id, long layer, boolean allowsClones) {
-        VolumeRecord volume = step.state().volumes().get(id);
-        if (volume == null) {
-            return Refusals.noVolume(step, id);
-        }
-        SnapshotRecord snapshot = volume.layers().snapshots().get(layer);
-        if (snapshot == null) {
-            return LayerChecks.noSnapshot(step, volume);
-        }
+        VolumeRecord volume = step.volume(id);
+        SnapshotRecord snapshot = LayerChecks.snapshot(volume, layer);
         String start = "snapshot " + snapshot.name() + " of volume " + volume.name() + " ";
         if (snapshot.isProtected()) {
-            return step.rejected(Reason.IN_USE, start + "is protected; unprotect it first");
+            throw Rejection.inUse(start + "is protected; unprotect it first");
         }
         ImportRecord running = step.state().imports().running().get(volume.id());
         if (running != null && running.base() == snapshot.layer()) {
-            return step.rejected(
-                    Reason.IN_USE, start + "is the base of an import; finish that, or cancel it");
+            throw Rejection.inUse(start + "is the base of an import; finish that, or cancel it");
         }
         if (PoolMoves.needs(step.state(), volume.id(), snapshot.layer())) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     start + "is being copied to another pool; try again when the next one is");
         }
         VolumeRecord clone = allowsClones ? null : LayerChecks.cloneOf(step.state(), id, layer);
         if (clone != null) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     start
                             + "has a dependent clone, volume "
                             + clone.name()
@@ -182,56 +145,23 @@ public final class SnapshotRules {
     }
 
     static Result rollBack(Step step, SnapshotCommand.RollBack command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
-        SnapshotRecord to = volume.layers().snapshots().get(command.layer());
-        if (to == null) {
-            return LayerChecks.noSnapshot(step, volume);
-        }
-        if (!Names.isName(command.safetyName())) {
-            return step.rejected(
-                    Reason.INVALID,
-                    "snapshot " + Names.quoted(command.safetyName()) + ": " + Names.NAME_RULE);
-        }
-        Result refusal = Refusals.importInProgress(step, volume);
-        if (refusal == null) {
-            refusal = LayerChecks.newSnapshotRefusal(step, volume, command.safetyName(), 1);
-        }
-        if (refusal == null) {
-            refusal = LayerChecks.tooDeep(step, volume.name(), to.layers(volume.id()));
-        }
-        if (refusal != null) {
-            return refusal;
-        }
+        VolumeRecord volume = step.volume(command.volume(), command.expectedAccessEpoch());
+        SnapshotRecord to = LayerChecks.snapshot(volume, command.layer());
+        LayerChecks.checkSnapshotName(command.safetyName());
+        Refusals.requireNoImport(step, volume);
+        LayerChecks.checkNewSnapshot(step, volume, command.safetyName(), 1);
+        LayerChecks.checkDepth(step, volume.name(), to.layers(volume.id()));
         VolumeLayers kept =
                 volume.layers().frozen(command.safetyName(), volume.bytes(), command.millis());
         return rolledBack(step, volume.with(kept), to);
     }
 
     static Result revert(Step step, SnapshotCommand.Revert command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null || volume.isTrashed()) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
-        SnapshotRecord to = volume.layers().snapshots().get(command.layer());
-        if (to == null) {
-            return LayerChecks.noSnapshot(step, volume);
-        }
-        Result refusal = Refusals.importInProgress(step, volume);
-        if (refusal == null) {
-            refusal = LayerChecks.tooDeep(step, volume.name(), to.layers(volume.id()));
-        }
-        return refusal != null
-                ? refusal
-                : rolledBack(step, volume.with(volume.layers().opened()), to);
+        VolumeRecord volume = step.liveVolume(command.volume(), command.expectedAccessEpoch());
+        SnapshotRecord to = LayerChecks.snapshot(volume, command.layer());
+        Refusals.requireNoImport(step, volume);
+        LayerChecks.checkDepth(step, volume.name(), to.layers(volume.id()));
+        return rolledBack(step, volume.with(volume.layers().opened()), to);
     }
 
     /**
@@ -241,21 +171,13 @@ public final class SnapshotRules {
         // Grow to the snapshot's size: it would be truncated otherwise, and the hidden part would
         // reappear later.
         VolumeRecord whole = volume.withBytes(Math.max(volume.bytes(), to.bytes()));
-        return step.applied(
-                step.state().withVolume(whole.with(volume.layers().rolledBack(volume.id(), to))));
+        return step.applied(whole.with(volume.layers().rolledBack(volume.id(), to)));
     }
 
     static Result format(Step step, SnapshotCommand.FormatVolume command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
+        VolumeRecord volume = step.volume(command.volume(), command.expectedAccessEpoch());
         if (volume.layer() != command.expectedLayer()) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "volume "
                             + volume.name()
                             + " is at layer "
@@ -264,9 +186,7 @@ public final class SnapshotRules {
                             + command.expectedLayer()
                             + " any more; check it and try again");
         }
-        Result refusal = Refusals.importInProgress(step, volume);
-        return refusal != null
-                ? refusal
-                : step.applied(step.state().withVolume(volume.with(volume.layers().formatted())));
+        Refusals.requireNoImport(step, volume);
+        return step.applied(volume.with(volume.layers().formatted()));
     }
 }

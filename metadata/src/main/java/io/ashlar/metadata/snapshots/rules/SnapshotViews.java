@@ -4,8 +4,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.hosts.rules.MappingRules;
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.StateChange;
 import io.ashlar.metadata.rules.Step;
@@ -51,33 +50,18 @@ public final class SnapshotViews {
                                     source.layer(),
                                     command.owner(),
                                     -1));
-            if (!(cloned.outcome() instanceof Outcome.Applied(_, long id))) {
-                return cloned;
-            }
-            view = new VolumeId(id);
-
-            state =
-                    named(
-                            cloned.state()
-                                    .withMappingBook(
-                                            cloned.state()
-                                                    .mappingBook()
-                                                    .withSnapshotView(view, source)),
-                            view,
-                            source);
+            view = new VolumeId(cloned.value());
+            MappingBook book = cloned.state().mappingBook().withSnapshotView(view, source);
+            state = named(cloned.state().withMappingBook(book), view, source);
         }
-        Result mapped =
-                MappingRules.map(
-                        step.on(state),
-                        new HostCommand.MapWithMode(
-                                wanted.target(),
-                                view,
-                                wanted.lun(),
-                                wanted.mode(),
-                                wanted.avoidsFreedLuns()));
-        return mapped.outcome() instanceof Outcome.Rejected rejected
-                ? step.rejected(rejected.reason(), rejected.message())
-                : mapped;
+        return MappingRules.map(
+                step.on(state),
+                new HostCommand.MapWithMode(
+                        wanted.target(),
+                        view,
+                        wanted.lun(),
+                        wanted.mode(),
+                        wanted.avoidsFreedLuns()));
     }
 
     /** A clone cannot be created under a view's name. */
@@ -129,10 +113,10 @@ public final class SnapshotViews {
     /**
      * Refuses a state in which a view has lost its snapshot, or is used like a volume of its own.
      */
-    public static @Nullable Result refusal(Step step, StateChange change, ControlState after) {
+    public static void check(Step step, StateChange change, ControlState after) {
         SortedMap<VolumeId, MappingBook.Source> views = after.mappingBook().snapshotViews();
         if (views.isEmpty()) {
-            return null;
+            return;
         }
         for (VolumeId id : affected(change)) {
             MappingBook.Source source = views.get(id);
@@ -143,8 +127,7 @@ public final class SnapshotViews {
             VolumeRecord former = step.state().volumes().getOrDefault(view.id(), view);
             String name = nameOf(after, source);
             if (name == null) {
-                return step.rejected(
-                        Reason.IN_USE,
+                throw Rejection.inUse(
                         "snapshot "
                                 + former.name()
                                 + " is mapped"
@@ -155,13 +138,11 @@ public final class SnapshotViews {
                     || view.bytes() != former.bytes()
                     || view.isTrashed()
                     || !view.layers().snapshots().isEmpty()) {
-                return step.rejected(
-                        Reason.INVALID,
+                throw Rejection.invalid(
                         former.name()
                                 + " is a mapped snapshot, which can only be read and unmapped; clone the snapshot to get a volume");
             }
         }
-        return null;
     }
 
     /** The volumes that the change may have begun to use, or whose snapshot it may have removed. */

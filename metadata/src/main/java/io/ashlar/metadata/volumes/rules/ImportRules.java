@@ -1,9 +1,9 @@
 package io.ashlar.metadata.volumes.rules;
 
 import io.ashlar.common.LayerSpan;
-import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome.Reason;
+import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -14,6 +14,7 @@ import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeLayers;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * Commands about imports. An import writes to its own layer, so that it can be discarded. One
@@ -24,27 +25,12 @@ final class ImportRules {
     private ImportRules() {}
 
     static Result begin(Step step, VolumeCommand.BeginImport command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null || volume.isTrashed()) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
-        Result refusal = Refusals.importInProgress(step, volume);
-        if (refusal != null) {
-            return refusal;
-        }
+        VolumeRecord volume = step.liveVolume(command.volume(), command.expectedAccessEpoch());
+        Refusals.requireNoImport(step, volume);
         if (command.base() != 0) {
-            SnapshotRecord base = volume.layers().snapshots().get(command.base());
-            if (base == null) {
-                return LayerChecks.noSnapshot(step, volume);
-            }
+            SnapshotRecord base = LayerChecks.snapshot(volume, command.base());
             // A cancelled import rolls back to the base.
-            refusal = LayerChecks.tooDeep(step, volume.name(), base.layers(volume.id()));
-            if (refusal != null) {
-                return refusal;
-            }
+            LayerChecks.checkDepth(step, volume.name(), base.layers(volume.id()));
         }
         ImportRecord record =
                 new ImportRecord(command.stream(), command.base(), command.base() == 0, 0);
@@ -55,10 +41,7 @@ final class ImportRules {
     }
 
     static Result note(Step step, VolumeCommand.NoteImport command) {
-        ImportRecord running = step.state().imports().running().get(command.volume());
-        if (running == null || !running.stream().equals(command.stream())) {
-            return over(step);
-        }
+        ImportRecord running = running(step, command.volume(), command.stream());
         boolean isBehind =
                 running.isChecked() == command.isChecked()
                         ? command.position() < running.position()
@@ -73,25 +56,26 @@ final class ImportRules {
                 step.state().withImports(step.state().imports().with(command.volume(), next)));
     }
 
-    private static Result over(Step step) {
-        return step.rejected(
-                Reason.NOT_FOUND, "this stream is not being imported; restart the import");
+    private static ImportRecord running(Step step, VolumeId volume, UUID stream) {
+        ImportRecord running = step.state().imports().running().get(volume);
+        if (running == null || !running.stream().equals(stream)) {
+            throw over();
+        }
+        return running;
+    }
+
+    private static Rejection over() {
+        return Rejection.notFound("this stream is not being imported; restart the import");
     }
 
     /** Exposes the imported data. */
     static Result finish(Step step, VolumeCommand.FinishImport command) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(command.volume());
-        ImportRecord running = state.imports().running().get(command.volume());
-        if (volume == null || running == null || !running.stream().equals(command.stream())) {
-            return over(step);
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
+        ImportRecord running = running(step, command.volume(), command.stream());
+        VolumeRecord volume = Step.found(state.volumes().get(command.volume()), ImportRules::over);
+        Refusals.requireEpoch(volume, command.expectedAccessEpoch());
         if (!running.isChecked()) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "volume "
                             + volume.name()
                             + " was not compared with the base; restart the import");
@@ -101,18 +85,8 @@ final class ImportRules {
             return step.applied(
                     state.withVolume(volume.with(volume.layers().opened())).withImports(ended));
         }
-        Result refusal =
-                Names.isName(command.snapshot())
-                        ? LayerChecks.newSnapshotRefusal(step, volume, command.snapshot(), 1)
-                        : step.rejected(
-                                Reason.INVALID,
-                                "snapshot "
-                                        + Names.quoted(command.snapshot())
-                                        + ": "
-                                        + Names.NAME_RULE);
-        if (refusal != null) {
-            return refusal;
-        }
+        LayerChecks.checkSnapshotName(command.snapshot());
+        LayerChecks.checkNewSnapshot(step, volume, command.snapshot(), 1);
         VolumeLayers frozen =
                 volume.layers().frozen(command.snapshot(), volume.bytes(), command.millis());
         return step.applied(
@@ -126,14 +100,9 @@ final class ImportRules {
      */
     static Result cancel(Step step, VolumeCommand.CancelImport command) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(command.volume());
-        ImportRecord running = state.imports().running().get(command.volume());
-        if (volume == null || running == null || !running.stream().equals(command.stream())) {
-            return over(step);
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
+        ImportRecord running = running(step, command.volume(), command.stream());
+        VolumeRecord volume = Step.found(state.volumes().get(command.volume()), ImportRules::over);
+        Refusals.requireEpoch(volume, command.expectedAccessEpoch());
         if (running.base() == 0) {
             return step.applied(
                     TrashRules.withoutMappings(state, volume).withoutVolume(volume.id()));

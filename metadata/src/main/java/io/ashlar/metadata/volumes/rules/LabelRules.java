@@ -3,9 +3,7 @@ package io.ashlar.metadata.volumes.rules;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.model.Outcome.Reason;
-import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
@@ -24,44 +22,27 @@ public final class LabelRules {
     private LabelRules() {}
 
     public static Result label(Step step, VolumeCommand.LabelVolume command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
+        VolumeRecord volume = step.volume(command.volume());
         var labels = changed(volume.traits().labels(), command.labels(), command.removed());
-        String problem = problem(command.labels(), labels.size(), Limits.LABELS_PER_VOLUME_MAX);
-        return problem != null
-                ? step.rejected(Reason.INVALID, "volume " + volume.name() + ": " + problem)
-                : step.applied(
-                        step.state().withVolume(volume.with(volume.traits().withLabels(labels))));
+        Rejection.requireValid(
+                "volume " + volume.name() + ": ",
+                problem(command.labels(), labels.size(), Limits.LABELS_PER_VOLUME_MAX));
+        return step.applied(volume.with(volume.traits().withLabels(labels)));
     }
 
     public static Result label(Step step, SnapshotCommand.LabelSnapshot command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        SnapshotRecord snapshot = volume.layers().snapshots().get(command.layer());
-        if (snapshot == null) {
-            return LayerChecks.noSnapshot(step, volume);
-        }
+        VolumeRecord volume = step.volume(command.volume());
+        SnapshotRecord snapshot = LayerChecks.snapshot(volume, command.layer());
         var labels = changed(snapshot.labels(), command.labels(), command.removed());
-        String problem = problem(command.labels(), labels.size(), Limits.LABELS_PER_SNAPSHOT_MAX);
-        if (problem != null) {
-            return step.rejected(Reason.INVALID, "snapshot " + snapshot.name() + ": " + problem);
-        }
-        return step.applied(
-                step.state()
-                        .withVolume(
-                                volume.with(volume.layers().changed(snapshot.withLabels(labels)))));
+        Rejection.requireValid(
+                "snapshot " + snapshot.name() + ": ",
+                problem(command.labels(), labels.size(), Limits.LABELS_PER_SNAPSHOT_MAX));
+        return step.applied(volume.with(volume.layers().changed(snapshot.withLabels(labels))));
     }
 
     /** Applies the creation and the labels, or neither. */
     public static Result create(Step step, SnapshotCommand.CreateLabeled command) {
         Result created = step.nested(command.creation());
-        if (!(created.outcome() instanceof Outcome.Applied applied)) {
-            return created;
-        }
         if (!(command.creation() instanceof SnapshotCommand.TakeSnapshots take)) {
             return labelCreated(step, created, command.labels());
         }
@@ -76,29 +57,21 @@ public final class LabelRules {
                                     layer,
                                     command.labels(),
                                     Collections.emptySortedSet()));
-            if (labeled.outcome() instanceof Outcome.Rejected rejected) {
-                return step.rejected(rejected.reason(), rejected.message());
-            }
             state = labeled.state();
         }
-        return new Result(state, applied);
+        return created.with(state);
     }
 
     /** Labels a volume that was just created, or undoes its creation. */
     public static Result labelCreated(Step step, Result created, SortedMap<String, String> labels) {
-        if (!(created.outcome() instanceof Outcome.Applied applied)) {
-            return created;
-        }
         Result labeled =
                 label(
                         step.on(created.state()),
                         new VolumeCommand.LabelVolume(
-                                new VolumeId(applied.value()),
+                                new VolumeId(created.value()),
                                 labels,
                                 Collections.emptySortedSet()));
-        return labeled.outcome() instanceof Outcome.Rejected rejected
-                ? step.rejected(rejected.reason(), rejected.message())
-                : new Result(labeled.state(), applied);
+        return created.with(labeled.state());
     }
 
     private static SortedMap<String, String> changed(

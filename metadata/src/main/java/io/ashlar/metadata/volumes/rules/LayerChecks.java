@@ -4,10 +4,11 @@ import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.hosts.MappingBook;
 import io.ashlar.metadata.model.Limits;
-import io.ashlar.metadata.model.Outcome.Reason;
-import io.ashlar.metadata.rules.Result;
+import io.ashlar.metadata.model.Names;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.volumes.VolumeTotals.Sum;
 import java.util.List;
@@ -20,24 +21,31 @@ public final class LayerChecks {
 
     private LayerChecks() {}
 
-    public static Result noSnapshot(Step step, VolumeRecord volume) {
-        return step.rejected(
-                Reason.NOT_FOUND,
-                "volume "
-                        + volume.name()
-                        + " has no such snapshot; it was deleted, or the name is mistyped");
+    public static SnapshotRecord snapshot(VolumeRecord volume, long layer) {
+        SnapshotRecord snapshot = volume.layers().snapshots().get(layer);
+        if (snapshot == null) {
+            throw Rejection.notFound(
+                    "volume "
+                            + volume.name()
+                            + " has no such snapshot; it was deleted, or the name is mistyped");
+        }
+        return snapshot;
+    }
+
+    public static void checkSnapshotName(String name) {
+        if (!Names.isName(name)) {
+            throw Rejection.invalid("snapshot " + Names.quoted(name) + ": " + Names.NAME_RULE);
+        }
     }
 
     /**
-     * Why the volume cannot have one more snapshot of that name; null if it can.
+     * Checks that the volume can have one more snapshot of that name.
      *
      * @param more snapshots that the cluster gets by the command
      */
-    public static @Nullable Result newSnapshotRefusal(
-            Step step, VolumeRecord volume, String name, int more) {
+    public static void checkNewSnapshot(Step step, VolumeRecord volume, String name, int more) {
         if (volume.layers().snapshotNamed(name).isPresent()) {
-            return step.rejected(
-                    Reason.EXISTS,
+            throw Rejection.exists(
                     "volume "
                             + volume.name()
                             + " has a snapshot "
@@ -45,8 +53,7 @@ public final class LayerChecks {
                             + " already; choose another name");
         }
         if (volume.layers().snapshots().size() >= Limits.SNAPSHOTS_PER_VOLUME_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "volume "
                             + volume.name()
                             + " has "
@@ -54,54 +61,50 @@ public final class LayerChecks {
                             + " snapshots already; delete some");
         }
         long all = step.state().volumeTable().total(Sum.SNAPSHOTS);
-        return all + more <= Limits.SNAPSHOTS_MAX
-                ? null
-                : step.rejected(
-                        Reason.INVALID,
-                        "the cluster has "
-                                + all
-                                + " snapshots already, and may have "
-                                + Limits.SNAPSHOTS_MAX
-                                + "; delete some");
+        if (all + more > Limits.SNAPSHOTS_MAX) {
+            throw Rejection.invalid(
+                    "the cluster has "
+                            + all
+                            + " snapshots already, and may have "
+                            + Limits.SNAPSHOTS_MAX
+                            + "; delete some");
+        }
     }
 
-    /** Why a volume cannot be deleted with its data; null if it can. */
-    public static @Nullable Result stillNeeded(Step step, VolumeRecord volume) {
+    /** Checks that a volume can be deleted with its data. */
+    public static void checkDeletable(Step step, VolumeRecord volume) {
         int snapshots = volume.layers().snapshots().size();
         if (snapshots > 0 && !volume.isInTrash()) {
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     "volume "
                             + volume.name()
                             + " has "
                             + snapshots
                             + " snapshots; delete them first");
         }
-        return shown(step, volume);
+        checkRemovable(step, volume);
     }
 
-    public static @Nullable Result tooDeep(Step step, String name, List<LayerSpan> below) {
-        return below.size() <= Limits.SPANS_MAX
-                ? null
-                : step.rejected(
-                        Reason.INVALID,
-                        "volume "
-                                + name
-                                + " would depend on a chain of "
-                                + below.size()
-                                + (step.state().versions().active() < 2
-                                        ? " others; copy the data instead"
-                                        : " others; delete snapshots that rollbacks have kept, or"
-                                                + " flatten the source, and try again in a minute"));
+    public static void checkDepth(Step step, String name, List<LayerSpan> below) {
+        if (below.size() > Limits.SPANS_MAX) {
+            throw Rejection.invalid(
+                    "volume "
+                            + name
+                            + " would depend on a chain of "
+                            + below.size()
+                            + (step.state().versions().active() < 2
+                                    ? " others; copy the data instead"
+                                    : " others; delete snapshots that rollbacks have kept, or"
+                                            + " flatten the source, and try again in a minute"));
+        }
     }
 
-    /** Why a volume cannot be removed: it has clones or protected snapshots; otherwise null. */
-    public static @Nullable Result shown(Step step, VolumeRecord volume) {
+    /** Rejects the removal of a volume that has clones or protected snapshots. */
+    public static void checkRemovable(Step step, VolumeRecord volume) {
         List<String> kept = volume.layers().protectedSnapshots();
         if (!kept.isEmpty()) {
             int more = kept.size() - NAMED_MAX;
-            return step.rejected(
-                    Reason.IN_USE,
+            throw Rejection.inUse(
                     "volume "
                             + volume.name()
                             + " has protected snapshots: "
@@ -113,15 +116,14 @@ public final class LayerChecks {
                             + " with 'ashlar snapshot unprotect'");
         }
         VolumeRecord clone = cloneOf(step.state(), volume.id(), 0);
-        return clone == null
-                ? null
-                : step.rejected(
-                        Reason.IN_USE,
-                        "volume "
-                                + volume.name()
-                                + " has a dependent clone, volume "
-                                + clone.name()
-                                + remedy(clone, volume.id(), 0));
+        if (clone != null) {
+            throw Rejection.inUse(
+                    "volume "
+                            + volume.name()
+                            + " has a dependent clone, volume "
+                            + clone.name()
+                            + remedy(clone, volume.id(), 0));
+        }
     }
 
     public static @Nullable VolumeRecord cloneOf(ControlState state, VolumeId volume, long layer) {

@@ -3,9 +3,8 @@ package io.ashlar.metadata.volumes.rules;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.metadata.cluster.ClusterCommand;
 import io.ashlar.metadata.cluster.Pool;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.model.VolumePriority;
-import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -25,40 +24,22 @@ public final class QosRules {
 
     static Result limitVolume(Step step, VolumeCommand.LimitVolume command) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        String problem = command.limits().problem();
-        if (problem != null) {
-            return step.rejected(Reason.INVALID, "volume " + volume.name() + ": " + problem);
-        }
+        VolumeRecord volume = step.volume(command.volume());
+        Rejection.requireValid("volume " + volume.name() + ": ", command.limits().problem());
         return step.applied(state.withQos(state.qos().with(command.volume(), command.limits())));
     }
 
     public static Result limitPool(Step step, ClusterCommand.LimitPool command) {
         ControlState state = step.state();
-        Pool pool = state.pools().get(command.pool());
-        if (pool == null) {
-            return Refusals.noPool(step, command.pool());
-        }
-        String problem = command.limits().problem();
-        if (problem != null) {
-            return step.rejected(Reason.INVALID, "pool " + pool.name() + ": " + problem);
-        }
+        Pool pool = step.pool(command.pool());
+        Rejection.requireValid("pool " + pool.name() + ": ", command.limits().problem());
         return step.applied(state.withQos(state.qos().withPool(command.pool(), command.limits())));
     }
 
     static Result prioritize(Step step, VolumeCommand.PrioritizeVolume command) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        String problem = command.priority().problem();
-        if (problem != null) {
-            return step.rejected(Reason.INVALID, "volume " + volume.name() + ": " + problem);
-        }
+        VolumeRecord volume = step.volume(command.volume());
+        Rejection.requireValid("volume " + volume.name() + ": ", command.priority().problem());
         QosSettings qos = state.qos().with(volume.id(), command.priority());
         Pool pool = state.pools().get(volume.pool());
         if (pool != null
@@ -84,15 +65,12 @@ public final class QosRules {
 
     public static Result setLatency(Step step, ClusterCommand.SetPoolLatency command) {
         ControlState state = step.state();
-        if (!state.pools().containsKey(command.pool())) {
-            return Refusals.noPool(step, command.pool());
-        }
+        Pool pool = step.pool(command.pool());
         long micros = command.micros();
         if (micros != 0 && (micros < LATENCY_MICROS_MIN || micros > LATENCY_MICROS_MAX)) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "a latency target of " + micros + " microseconds; use 0.5 ms to 1 s");
         }
-        return step.applied(state.withQos(state.qos().withLatencyTarget(command.pool(), micros)));
+        return step.applied(state.withQos(state.qos().withLatencyTarget(pool.id(), micros)));
     }
 }

@@ -8,7 +8,6 @@ import io.ashlar.common.reservation.ReservationVerdict;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.projects.rules.BoundedCollection;
 import io.ashlar.metadata.projects.rules.Shares;
-import io.ashlar.metadata.rules.Refusals;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -30,13 +29,7 @@ final class ReservationCommands {
 
     static Result change(Step step, VolumeCommand.ChangeReservations command) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
+        VolumeRecord volume = step.volume(command.volume(), command.expectedAccessEpoch());
         List<Integer> targetPorts =
                 state.servers().stream().map(node -> node.id().value()).toList();
         ReservationTable before = withoutEndedSession(state, volume.reservations());
@@ -51,7 +44,7 @@ final class ReservationCommands {
         ControlState next =
                 after.equals(volume.reservations()) ? state : state.withVolume(volume.with(after));
         if (step.isVersion3()) {
-            if (Shares.refusal(step, BoundedCollection.REGISTRATIONS, next) != null) {
+            if (!Shares.hasRoom(step, BoundedCollection.REGISTRATIONS, next)) {
                 return step.applied(state, ReservationVerdict.NO_ROOM.code());
             }
             next = withBoundedNotices(next, volume.id());

@@ -3,9 +3,7 @@ package io.ashlar.metadata.volumes.rules;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.cluster.SpanJoins;
 import io.ashlar.metadata.jobs.JobKind;
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.model.Outcome.Reason;
-import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -36,17 +34,13 @@ public final class SpanRules {
     /** No reader's contents change, so no owner has to hold I/O. */
     static Result join(Step step, VolumeCommand.JoinSpans command) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
+        VolumeRecord volume = step.volume(command.volume());
         Pool pool = state.pools().get(volume.pool());
         if (pool == null
                 || pool.id() != command.pool()
                 || pool.pgCount() != command.groups()
                 || !mayJoin(state, volume)) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "volume " + volume.name() + " or its pool has changed; ask the groups again");
         }
         SpanJoins joins = new SpanJoins(volume.id(), command.vacancies());
@@ -58,21 +52,14 @@ public final class SpanRules {
     }
 
     static Result openLayer(Step step, VolumeCommand.OpenLayer command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
+        VolumeRecord volume = step.volume(command.volume(), command.expectedAccessEpoch());
         if (!mayOpenLayer(step.state(), volume)) {
-            return step.rejected(
-                    Outcome.Reason.IN_USE,
+            throw Rejection.inUse(
                     "volume "
                             + volume.name()
                             + " is being imported, mirrored to, moved or recovered; try again later");
         }
-        return step.applied(step.state().withVolume(volume.with(volume.layers().opened())));
+        return step.applied(volume.with(volume.layers().opened()));
     }
 
     /** Imports, fills, mirror transfers and pool moves decide themselves when a layer is frozen. */

@@ -7,8 +7,8 @@ import io.ashlar.metadata.hosts.rules.HostGroupRules;
 import io.ashlar.metadata.hosts.rules.HostRules;
 import io.ashlar.metadata.hosts.rules.MappingRules;
 import io.ashlar.metadata.model.Limits;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -29,22 +29,12 @@ public final class TrashRules {
 
     static Result trash(Step step, VolumeCommand.TrashVolume command) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
+        VolumeRecord volume = step.volume(command.volume(), command.expectedAccessEpoch());
         if (volume.isTrashed()) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "volume " + volume.name() + " is already in the trash; there is nothing to do");
         }
-        Result refusal = LayerChecks.shown(step, volume);
-        if (refusal != null) {
-            return refusal;
-        }
+        LayerChecks.checkRemovable(step, volume);
         Trashed trashed = trashed(state, volume, command.millis());
         VolumeRecord hidden =
                 volume.withAnyHostLun(-1).with(volume.traits().with(Optional.of(trashed)));
@@ -53,13 +43,8 @@ public final class TrashRules {
 
     /** Keeps the record only if something depends on it; its own contents are discarded. */
     static Result deferDeletion(Step step, VolumeCommand.DeferVolumeDeletion command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null || volume.isDeleted()) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
+        VolumeRecord volume = step.volumeUnless(VolumeRecord::isDeleted, command.volume());
+        Refusals.requireEpoch(volume, command.expectedAccessEpoch());
         ControlState state = withoutMappings(step.state(), volume);
         if (volume.layers().snapshots().isEmpty() && state.clonesOf(volume.id(), 0).isEmpty()) {
             return step.applied(state.withoutVolume(volume.id()));
@@ -78,20 +63,13 @@ public final class TrashRules {
 
     static Result restore(Step step, VolumeCommand.RestoreVolume command) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(command.volume());
-        if (volume == null || volume.isDeleted()) {
-            return Refusals.noVolume(step, command.volume());
-        }
+        VolumeRecord volume = step.volumeUnless(VolumeRecord::isDeleted, command.volume());
         Trashed trashed = volume.traits().trashed().orElse(null);
         if (trashed == null) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "volume " + volume.name() + " is not in the trash; there is nothing to do");
         }
-        Result refusal = VolumeRules.nameRefusal(step, command.name());
-        if (refusal != null) {
-            return refusal;
-        }
+        VolumeRules.checkName(step, command.name());
         // A volume that has taken the LUN since keeps it.
         boolean isFree =
                 trashed.anyHostLun() != -1
@@ -103,16 +81,15 @@ public final class TrashRules {
         ControlState next = state.withVolume(back);
         // Each former mapping is restored with the same LUN, or not at all.
         for (var group : trashed.groups().entrySet()) {
-            next =
-                    HostGroupRules.map(
-                                    step.on(next),
-                                    new HostCommand.MapVolumeToGroup(
-                                            group.getKey(), back.id(), group.getValue()))
-                            .state();
+            var mapping =
+                    new HostCommand.MapVolumeToGroup(group.getKey(), back.id(), group.getValue());
+            next = step.on(next).attempt(each -> HostGroupRules.map(each, mapping)).state();
         }
         for (var host : trashed.hosts().entrySet()) {
-            Mapping mapping = new Mapping(host.getKey(), back.id(), host.getValue());
-            next = HostRules.map(step.on(next), new HostCommand.MapVolume(mapping)).state();
+            var mapping =
+                    new HostCommand.MapVolume(
+                            new Mapping(host.getKey(), back.id(), host.getValue()));
+            next = step.on(next).attempt(each -> HostRules.map(each, mapping)).state();
         }
         return step.applied(next);
     }
@@ -141,20 +118,16 @@ public final class TrashRules {
 
     static Result purge(Step step, VolumeCommand.PurgeVolume command) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
+        VolumeRecord volume = step.volume(command.volume());
         Trashed trashed = volume.traits().trashed().orElse(null);
         if (trashed == null || trashed.millis() != command.expectedMillis()) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "volume "
                             + volume.name()
                             + " was restored meanwhile; delete it again if that is intended");
         }
-        Result refusal = LayerChecks.stillNeeded(step, volume);
-        return refusal != null ? refusal : step.applied(state.withoutVolume(volume.id()));
+        LayerChecks.checkDeletable(step, volume);
+        return step.applied(state.withoutVolume(volume.id()));
     }
 
     static Result age(Step step, VolumeCommand.AgeTrash command) {

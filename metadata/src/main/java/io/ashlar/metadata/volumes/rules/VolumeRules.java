@@ -9,10 +9,9 @@ import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.hosts.rules.HostRules;
 import io.ashlar.metadata.model.Limits;
 import io.ashlar.metadata.model.Names;
-import io.ashlar.metadata.model.Outcome;
-import io.ashlar.metadata.model.Outcome.Reason;
 import io.ashlar.metadata.projects.Projects;
 import io.ashlar.metadata.rules.Refusals;
+import io.ashlar.metadata.rules.Rejection;
 import io.ashlar.metadata.rules.Result;
 import io.ashlar.metadata.rules.Step;
 import io.ashlar.metadata.state.ControlState;
@@ -77,36 +76,25 @@ public final class VolumeRules {
             return HostRules.mapCreatedToEvery(step, step.nested(command.forEveryHost(false)));
         }
         if (command.durability() == Durability.REPLICATED) {
-            return replicated(step, step.nested(command.with(Durability.SYNC)));
+            return replicated(step.nested(command.with(Durability.SYNC)));
         }
         ControlState state = step.state();
         String name = command.name();
         if (!state.isInitialized()) {
-            return step.rejected(
-                    Reason.STALE, "the cluster has no identity yet; initialize it first");
+            throw Rejection.stale("the cluster has no identity yet; initialize it first");
         }
-        String problem = geometryProblem(command);
-        if (problem != null) {
-            return step.rejected(Reason.INVALID, "volume " + Names.quoted(name) + ": " + problem);
-        }
-        Result refusal = nameRefusal(step, name);
-        if (refusal == null) {
-            refusal = tooMany(step);
-        }
-        if (refusal != null) {
-            return refusal;
-        }
+        Rejection.requireValid("volume " + Names.quoted(name) + ": ", geometryProblem(command));
+        checkName(step, name);
+        checkCount(step);
         Optional<Pool> pool = state.poolNamed(command.pool());
         if (pool.isEmpty()) {
-            return step.rejected(
-                    Reason.NOT_FOUND,
+            throw Rejection.notFound(
                     "there is no pool "
                             + Names.quoted(command.pool())
                             + "; create it, or name another");
         }
         if (command.base() < 0 || command.base() >= pool.get().striping().initial()) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "volume "
                             + name
                             + ": first placement group "
@@ -114,10 +102,7 @@ public final class VolumeRules {
                             + " is not in 0.."
                             + (pool.get().striping().initial() - 1));
         }
-        refusal = badPlace(step, name, command.owner(), command.anyHostLun());
-        if (refusal != null) {
-            return refusal;
-        }
+        checkPlace(step, name, command.owner(), command.anyHostLun());
         VolumeId id = new VolumeId(state.nextVolumeId());
         VolumeRecord volume =
                 new VolumeRecord(
@@ -143,92 +128,62 @@ public final class VolumeRules {
     }
 
     /** Sets replicated durability on a volume that was just created. */
-    private static Result replicated(Step step, Result created) {
-        if (!(created.outcome() instanceof Outcome.Applied)) {
-            return created;
-        }
-        VolumeRecord volume = created.state().volume(new VolumeId(step.state().nextVolumeId()));
-        return new Result(
+    private static Result replicated(Result created) {
+        VolumeRecord volume = created.state().volume(new VolumeId(created.value()));
+        return created.with(
                 created.state()
-                        .withVolume(volume.with(volume.traits().with(Durability.REPLICATED))),
-                created.outcome());
+                        .withVolume(volume.with(volume.traits().with(Durability.REPLICATED))));
     }
 
     static Result resealKey(Step step, VolumeCommand.ResealVolumeKey command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
+        VolumeRecord volume = step.volume(command.volume());
         if (!volume.key().equals(Optional.of(command.expected()))) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "the key of volume "
                             + volume.name()
                             + " was re-encrypted by another request meanwhile");
         }
-        return step.applied(step.state().withVolume(volume.with(command.key())));
+        return step.applied(volume.with(command.key()));
     }
 
-    /** Why there can be no further volume; null if there can. */
-    public static @Nullable Result tooMany(Step step) {
-        return step.state().volumes().size() < Limits.VOLUMES_MAX
-                ? null
-                : step.rejected(
-                        Reason.INVALID,
-                        "the cluster has " + Limits.VOLUMES_MAX + " volumes already; delete one");
+    /** Checks that there can be one more volume. */
+    public static void checkCount(Step step) {
+        if (step.state().volumes().size() >= Limits.VOLUMES_MAX) {
+            throw Rejection.invalid(
+                    "the cluster has " + Limits.VOLUMES_MAX + " volumes already; delete one");
+        }
     }
 
-    /** Why a new volume cannot have that owner, or that LUN for every host; null if it can. */
-    public static @Nullable Result badPlace(Step step, String name, ProcessId owner, int lun) {
+    /** Checks that a new volume can have that owner, and that LUN for every host. */
+    public static void checkPlace(Step step, String name, ProcessId owner, int lun) {
         ControlState state = step.state();
-        if (!state.isRegistered(owner)) {
-            return notRegistered(step, name, owner);
-        }
-        if (state.isWitness(owner.node())) {
-            return onWitness(step, name, owner);
-        }
+        checkOwner(state, name, owner);
         NodeRecord node = state.nodes().get(owner.node());
         if (node != null && node.adminState() != NodeRecord.AdminState.ACTIVE) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "volume " + name + ": " + node.id() + " is cordoned; choose another owner");
         }
         if (lun != -1) {
             String taken = HostRules.takenForAny(state, lun);
             if (taken != null) {
-                return step.rejected(
-                        Reason.EXISTS,
+                throw Rejection.exists(
                         "volume " + name + ": " + taken + "; choose another LUN for it");
             }
         }
-        return null;
     }
 
     public static Result delete(Step step, VolumeCommand.DeleteVolume command) {
         ControlState state = step.state();
-        VolumeRecord volume = state.volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
-        Result refusal = LayerChecks.stillNeeded(step, volume);
-        if (refusal != null) {
-            return refusal;
-        }
+        VolumeRecord volume = step.volume(command.volume(), command.expectedAccessEpoch());
+        LayerChecks.checkDeletable(step, volume);
         return step.applied(TrashRules.withoutMappings(state, volume).withoutVolume(volume.id()));
     }
 
     /** Hosts identify a volume by its identity, so they are not affected. */
     static Result rename(Step step, VolumeCommand.RenameVolume command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null || volume.isTrashed()) {
-            return Refusals.noVolume(step, command.volume());
-        }
+        VolumeRecord volume = step.liveVolume(command.volume());
         if (!volume.name().equals(command.expectedName())) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "volume "
                             + command.expectedName()
                             + " is called "
@@ -238,29 +193,22 @@ public final class VolumeRules {
         if (volume.name().equals(command.name())) {
             return step.applied(step.state());
         }
-        Result refusal = nameRefusal(step, command.name());
-        return refusal != null
-                ? refusal
-                : step.applied(step.state().withVolume(volume.named(command.name())));
+        checkName(step, command.name());
+        return step.applied(volume.named(command.name()));
     }
 
-    /**
-     * Why a volume cannot have a name; null if it can. Trashed volumes do not keep their names
-     * reserved.
-     */
-    public static @Nullable Result nameRefusal(Step step, String name) {
+    /** Checks that a volume can have a name. Trashed volumes do not keep their names reserved. */
+    public static void checkName(Step step, String name) {
         if (!step.state().projects().admits(name)) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "volume "
                             + Names.quoted(name)
                             + ": that name is not allowed; "
                             + Names.NAME_RULE);
         }
-        return step.state().volumeNamed(name).isPresent()
-                ? step.rejected(
-                        Reason.EXISTS, "volume " + name + " exists already; choose another name")
-                : null;
+        if (step.state().volumeNamed(name).isPresent()) {
+            throw Rejection.exists("volume " + name + " exists already; choose another name");
+        }
     }
 
     /**
@@ -268,17 +216,13 @@ public final class VolumeRules {
      * (docs/protocol.md, "Sizes"), and no data is lost.
      */
     static Result grow(Step step, VolumeCommand.GrowVolume command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
+        VolumeRecord volume = step.volume(command.volume());
         String start = "volume " + volume.name() + ": ";
         if (!isSize(command.bytes())) {
-            return step.rejected(Reason.INVALID, start + sizeProblem(command.bytes()));
+            throw Rejection.invalid(start + sizeProblem(command.bytes()));
         }
         if (volume.bytes() != command.expectedBytes()) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     start
                             + "it has "
                             + volume.bytes()
@@ -287,8 +231,7 @@ public final class VolumeRules {
                             + "; reload the state and try again");
         }
         if (command.bytes() < volume.bytes()) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     start
                             + "it has "
                             + volume.bytes()
@@ -296,7 +239,7 @@ public final class VolumeRules {
                             + command.bytes()
                             + " by default; use --shrink if that is intended");
         }
-        return step.applied(step.state().withVolume(volume.withBytes(command.bytes())));
+        return step.applied(volume.withBytes(command.bytes()));
     }
 
     /**
@@ -305,71 +248,42 @@ public final class VolumeRules {
      * and clones keep it (ADR 20).
      */
     static Result shrink(Step step, VolumeCommand.ShrinkVolume command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null || volume.isTrashed()) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
-        Result refusal = shrinkRefusal(step, command, volume);
-        if (refusal != null) {
-            return refusal;
-        }
+        VolumeRecord volume = step.liveVolume(command.volume(), command.expectedAccessEpoch());
+        checkShrink(step, command, volume);
         VolumeLayers next =
                 command.keep().isEmpty()
                         ? volume.layers().opened()
                         : volume.layers().frozen(command.keep(), volume.bytes(), command.millis());
         VolumeRecord smaller = volume.withBytes(command.bytes());
         return step.applied(
-                step.state()
-                        .withVolume(
-                                smaller.with(
-                                        next.onTopOf(
-                                                smaller.within(
-                                                        volume.layers().layers(volume.id()))))));
+                smaller.with(next.onTopOf(smaller.within(volume.layers().layers(volume.id())))));
     }
 
     /**
      * Opens a new layer, so that no primary writes to it before it has seen this change (ADR 19).
      */
     static Result harden(Step step, VolumeCommand.HardenVolume command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null || volume.isTrashed()) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
+        VolumeRecord volume = step.liveVolume(command.volume(), command.expectedAccessEpoch());
         if (volume.traits().durability() == Durability.SYNC) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     "volume "
                             + volume.name()
                             + " has durability sync already; there is nothing to do");
         }
-        Result refusal = Refusals.importInProgress(step, volume);
-        if (refusal == null) {
-            refusal = Refusals.moveInProgress(step, volume);
-        }
-        return refusal != null
-                ? refusal
-                : step.applied(
-                        step.state()
-                                .withVolume(
-                                        volume.with(volume.layers().opened())
-                                                .with(volume.traits().with(Durability.SYNC))));
+        Refusals.requireNoImport(step, volume);
+        Refusals.requireNoMove(step, volume);
+        return step.applied(
+                volume.with(volume.layers().opened()).with(volume.traits().with(Durability.SYNC)));
     }
 
-    private static @Nullable Result shrinkRefusal(
+    private static void checkShrink(
             Step step, VolumeCommand.ShrinkVolume command, VolumeRecord volume) {
         String start = "volume " + volume.name() + ": ";
         if (!isSize(command.bytes())) {
-            return step.rejected(Reason.INVALID, start + sizeProblem(command.bytes()));
+            throw Rejection.invalid(start + sizeProblem(command.bytes()));
         }
         if (volume.bytes() != command.expectedBytes() || command.bytes() >= volume.bytes()) {
-            return step.rejected(
-                    Reason.INVALID,
+            throw Rejection.invalid(
                     start
                             + "it has "
                             + volume.bytes()
@@ -379,37 +293,20 @@ public final class VolumeRules {
                             + command.bytes()
                             + "; check it and try again");
         }
-        if (!command.keep().isEmpty() && !Names.isName(command.keep())) {
-            return step.rejected(
-                    Reason.INVALID,
-                    "snapshot " + Names.quoted(command.keep()) + ": " + Names.NAME_RULE);
+        if (!command.keep().isEmpty()) {
+            LayerChecks.checkSnapshotName(command.keep());
         }
-        Result refusal = Refusals.importInProgress(step, volume);
-        if (refusal == null) {
-            refusal = Refusals.moveInProgress(step, volume);
+        Refusals.requireNoImport(step, volume);
+        Refusals.requireNoMove(step, volume);
+        if (!command.keep().isEmpty()) {
+            LayerChecks.checkNewSnapshot(step, volume, command.keep(), 1);
         }
-        if (refusal == null && !command.keep().isEmpty()) {
-            refusal = LayerChecks.newSnapshotRefusal(step, volume, command.keep(), 1);
-        }
-        return refusal != null
-                ? refusal
-                : LayerChecks.tooDeep(step, volume.name(), volume.layers().layers(volume.id()));
+        LayerChecks.checkDepth(step, volume.name(), volume.layers().layers(volume.id()));
     }
 
     static Result takeOwnership(Step step, VolumeCommand.TakeOwnership command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
-        if (!step.state().isRegistered(command.owner())) {
-            return notRegistered(step, volume.name(), command.owner());
-        }
-        if (step.state().isWitness(command.owner().node())) {
-            return onWitness(step, volume.name(), command.owner());
-        }
+        VolumeRecord volume = step.volume(command.volume(), command.expectedAccessEpoch());
+        checkOwner(step.state(), volume.name(), command.owner());
         return step.applied(
                 step.state().withVolume(volume.ownedBy(command.owner(), false, step.index())),
                 volume.accessEpoch() + 1);
@@ -417,21 +314,14 @@ public final class VolumeRules {
 
     /** A handover by the owner itself, to an active node. */
     static Result moveOwnership(Step step, VolumeCommand.MoveOwnership command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return Refusals.noVolume(step, command.volume());
-        }
-        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
-            return Refusals.staleEpoch(step, volume, command.expectedAccessEpoch());
-        }
+        VolumeRecord volume = step.volume(command.volume(), command.expectedAccessEpoch());
         ProcessId heir = command.owner();
         if (!step.state().isRegistered(heir)) {
-            return notRegistered(step, volume.name(), heir);
+            throw notRegistered(volume.name(), heir);
         }
         NodeRecord node = step.state().nodes().get(heir.node());
         if (node == null || !node.takesVolumes()) {
-            return step.rejected(
-                    Reason.STALE,
+            throw Rejection.stale(
                     "volume "
                             + volume.name()
                             + ": "
@@ -508,9 +398,8 @@ public final class VolumeRules {
                         .array());
     }
 
-    private static Result notRegistered(Step step, String volume, ProcessId owner) {
-        return step.rejected(
-                Reason.STALE,
+    private static Rejection notRegistered(String volume, ProcessId owner) {
+        return Rejection.stale(
                 "volume "
                         + volume
                         + ": "
@@ -519,9 +408,17 @@ public final class VolumeRules {
                         + " another owner");
     }
 
-    private static Result onWitness(Step step, String volume, ProcessId owner) {
-        return step.rejected(
-                Reason.INVALID,
-                "volume " + volume + ": " + owner.node() + " is a witness; choose another owner");
+    private static void checkOwner(ControlState state, String volume, ProcessId owner) {
+        if (!state.isRegistered(owner)) {
+            throw notRegistered(volume, owner);
+        }
+        if (state.isWitness(owner.node())) {
+            throw Rejection.invalid(
+                    "volume "
+                            + volume
+                            + ": "
+                            + owner.node()
+                            + " is a witness; choose another owner");
+        }
     }
 }
