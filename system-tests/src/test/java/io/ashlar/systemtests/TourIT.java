@@ -50,7 +50,7 @@ final class TourIT {
         north.run("ashlar volume create archive --size 16MiB --any-host");
         north.writeRandom("archive", 0, 4 * MIB);
         archived = north.checksums("archive");
-        north.run("ashlar pool set default --code 2+1 --cold-after 2s --yes");
+        north.run("ashlar pool set default --code 2+1 --cold-after 2s --force");
         Waiting.until(
                 "both volumes are encoded",
                 MirrorSite.TIMEOUT,
