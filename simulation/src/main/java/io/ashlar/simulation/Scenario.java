@@ -34,6 +34,7 @@ public enum Scenario {
                                                     FaultKind.SLOW_DISK,
                                                     FaultKind.CHANGE_REPLICAS,
                                                     FaultKind.CHANGE_TIMERS,
+                                                    FaultKind.RESTART_UNNOTICED,
                                                     FaultKind.UPGRADE_NODE)),
                                     20 * SimWorld.MILLI,
                                     500 * SimWorld.MILLI,
@@ -107,6 +108,17 @@ public enum Scenario {
                                     3 * SimWorld.SECOND))),
     /** A secondary's new process replies in place of its former one. */
     RESTARTED_BACKUP(drawn -> hectic(drawn.on(3, 2, 1, 1), FaultKind.RESTART_BESIDE_BLIND_PRIMARY)),
+    /** The same without writes, so that nothing but its heartbeats shows that it has restarted. */
+    RESTARTED_IDLE_BACKUP(drawn ->
+            drawn.on(3, 2, 1, 1)
+                    .under(drawn.load().busy(2, SimWorld.SECOND, 0, SimWorld.SECOND))
+                    .with(
+                            new FaultInjector.Settings(
+                                    EnumSet.of(FaultKind.RESTART_UNNOTICED),
+                                    35 * SimWorld.SECOND,
+                                    36 * SimWorld.SECOND,
+                                    SimWorld.SECOND))
+                    .withFaultsFor(75 * SimWorld.SECOND)),
     /** A deposed primary whose first messages arrive long after its successor's. */
     LATE_RECONCILE(drawn -> hectic(drawn.on(5, 5, 1, 1), FaultKind.DELAY_NEW_PRIMARY)),
     /** Terms that end during reconciliation, with log tails on many nodes, on slow disks. */
@@ -230,6 +242,13 @@ public enum Scenario {
                             FaultKind.KILL,
                             FaultKind.PAUSE)
                     .with(slow(drawn.network()))),
+    /** Owners that change while their partial writes wait for reads from stalling disks. */
+    SLOWLY_FENCED_OWNERS(drawn ->
+            hectic(drawn.on(3, 3, 1, 2))
+                    .with(disksThatTakeTheirTime())
+                    .with(
+                            FaultInjector.Settings.of(
+                                    SimWorld.SECOND, SimWorld.SECOND, FaultKind.MOVE_OWNER))),
     /** A control loop with leader changes, jobs of all kinds, and random operator actions. */
     JOBS(drawn ->
             hectic(drawn.on(5, 2, 1, 4))

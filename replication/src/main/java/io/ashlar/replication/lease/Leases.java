@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This process's leases (docs/protocol.md, "Leases and grace"). Leases are per pair of processes,
@@ -94,6 +95,11 @@ public final class Leases {
     private Peer peer(ProcessId process) {
         return peers.computeIfAbsent(
                 process, p -> byNode.compute(p.node(), (n, old) -> new Peer()));
+    }
+
+    /** The peer whose replies count for a member. */
+    private @Nullable Peer answering(ProcessId member) {
+        return rules.has(Rule.INCARNATION) ? peers.get(member) : byNode.get(member.node());
     }
 
     /** Called before a heartbeat that requests a short lease is sent. */
@@ -177,7 +183,7 @@ public final class Leases {
 
     /** Whether that lease stays valid for at least {@code forNanos}. */
     public synchronized boolean holds(ProcessId member, long viewIndex, long forNanos) {
-        Peer peer = rules.has(Rule.INCARNATION) ? peers.get(member) : byNode.get(member.node());
+        Peer peer = answering(member);
         if (peer == null) {
             return false;
         }
@@ -221,7 +227,7 @@ public final class Leases {
 
     /** Whether the process has answered no heartbeat sent within the last {@code nanos}. */
     public synchronized boolean isUnresponsive(ProcessId member, long nanos) {
-        Peer peer = peers.get(member);
+        Peer peer = answering(member);
         return peer == null
                 || peer.answers.isEmpty()
                 || clock.nanos() - peer.answers.getLast().fromNanos >= nanos;

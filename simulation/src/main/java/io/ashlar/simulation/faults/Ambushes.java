@@ -17,6 +17,9 @@ final class Ambushes {
     private static final long TEACHER_POLL_NANOS = 10 * SimWorld.MILLI;
     private static final long TEACHER_POLLS = 5 * SimWorld.SECOND / TEACHER_POLL_NANOS;
 
+    /** Longer than a restarted member defers to a running one before it becomes primary. */
+    private static final long CLAIM_NANOS = 34 * SimWorld.SECOND;
+
     private static final long LATE_NANOS_MIN = 7 * SimWorld.SECOND;
     private static final long LATE_NANOS_MAX = 12 * SimWorld.SECOND;
 
@@ -133,6 +136,17 @@ final class Ambushes {
             }
         }
         faults.restartAtOnce(beside);
+    }
+
+    /** The primary gets all volumes first, since a takeover would reveal the restart. */
+    void restartUnnoticed(NodeId primary) {
+        target.volumes().forEach(volume -> target.moveOwner(volume, primary));
+        faults.afterUnlessStopped(
+                3 * SimWorld.SECOND,
+                () -> {
+                    blind(primary, CLAIM_NANOS);
+                    faults.restartAtOnce(faults.other(primary));
+                });
     }
 
     /**

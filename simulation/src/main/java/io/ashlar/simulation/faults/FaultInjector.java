@@ -288,6 +288,7 @@ public final class FaultInjector {
             case STALL_OWNER -> ambushes.stallOwner(random.pick(target.volumes()), primary());
             case LEAVE_NODE -> ambushes.leaveNode(random.pick(target.volumes()));
             case RESTART_BESIDE_BLIND_PRIMARY -> ambushes.restartBeside(primary());
+            case RESTART_UNNOTICED -> ambushes.restartUnnoticed(primary());
             case DELAY_ANSWERS_TO_BLIND_BACKUP -> ambushes.delayAnswersToSecondary(primary());
             case ISOLATE_PAIR_BLIND -> ambushes.isolatePair(primary());
             case HAND_OVER_BESIDE_BLIND_BACKUP -> ambushes.handOverBeside(primary());

@@ -76,6 +76,8 @@ public enum FaultKind {
      * node.
      */
     RESTART_BESIDE_BLIND_PRIMARY(OFTEN),
+    /** A node restarts, and the primary's view stays frozen until that node claims its role. */
+    RESTART_UNNOTICED(Frequency.ON_REQUEST),
     /** The planner wants another primary for a group. */
     PREFER_ANOTHER(OFTEN),
     /** The planner moves a replica of a group. */

@@ -138,7 +138,7 @@ public final class Mutants {
                     Mutant.of(
                             PgRules.Rule.INCARNATION,
                             "another process of the node answers for the member",
-                            Scenario.RESTARTED_BACKUP,
+                            Scenario.RESTARTED_IDLE_BACKUP,
                             400),
                     Mutant.of(
                             PgRules.Rule.YIELD_LEASE,
@@ -254,7 +254,7 @@ public final class Mutants {
                     Mutant.of(
                             PgRules.Rule.ACCESS_DRAIN,
                             "an access epoch is confirmed while older writes are undecided",
-                            Scenario.MOVING_OWNERS,
+                            Scenario.SLOWLY_FENCED_OWNERS,
                             400),
                     Mutant.of(
                             PgRules.Rule.ACCESS_EPOCH,
