@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /** Runs the commands that need a barrier: the volumes' owners drain and hold their I/O. */
 public record Barriers(ControlAccess control, VolumeSnapshots snapshots) {
@@ -29,15 +30,26 @@ public record Barriers(ControlAccess control, VolumeSnapshots snapshots) {
                         snapshots.change(ids, command.andThen(asked), Runnable::run, done)));
     }
 
+    /** The same for one volume, whose access epoch the command is built from. */
+    public ControlState change(VolumeRecord volume, LongFunction<Command> command) {
+        return change(List.of(volume), atEpochOf(volume.id(), command));
+    }
+
     /**
      * Like {@link #change}, but not as a step of the request: it is not audited, and a retry
      * repeats it.
      */
-    public ControlState changeUnaudited(
-            VolumeRecord volume, Function<SortedMap<VolumeId, Long>, Command> command) {
+    public ControlState changeUnaudited(VolumeRecord volume, LongFunction<Command> command) {
+        var held = atEpochOf(volume.id(), command);
         return after(
-                control.submittedPlain(done ->
-                        snapshots.change(List.of(volume.id()), command, Runnable::run, done)));
+                control.submittedPlain(
+                        done -> snapshots.change(List.of(volume.id()), held, Runnable::run, done)));
+    }
+
+    /** Builds a command from the access epoch at which a barrier holds the volume. */
+    public static Function<SortedMap<VolumeId, Long>, Command> atEpochOf(
+            VolumeId volume, LongFunction<Command> command) {
+        return held -> command.apply(held.getOrDefault(volume, 0L));
     }
 
     private ControlState after(Outcome.Applied applied) {

@@ -10,11 +10,11 @@ import io.ashlar.control.core.Labels;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.volumes.AnyHostLun;
 import io.ashlar.control.volumes.VolumeOperations;
+import io.ashlar.metadata.model.Command;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.LongFunction;
@@ -94,7 +94,7 @@ public record CloneOperations(ControlAccess control, VolumeOperations volumes, B
         Source source = source(state, volume, snapshot);
         var id = source.volume().id();
         ProcessId owner = volumes.owner(state, source.volume().pool());
-        LongFunction<SnapshotCommand.CreateClone> command =
+        LongFunction<Command> command =
                 accessEpoch ->
                         new SnapshotCommand.CreateClone(
                                 wanted.name(),
@@ -108,8 +108,7 @@ public record CloneOperations(ControlAccess control, VolumeOperations volumes, B
                                 wanted.lun().isAutomatic(),
                                 wanted.labels().set());
         if (snapshot == null) {
-            barriers.change(
-                    List.of(source.volume()), held -> command.apply(held.getOrDefault(id, 0L)));
+            barriers.change(source.volume(), command);
         } else if (state.versions().active() >= command.apply(0).formatVersion()
                 || wanted.bytes() != 0
                 || !wanted.labels().set().isEmpty()) {

@@ -23,7 +23,6 @@ import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoRequest;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
@@ -154,10 +153,8 @@ public final class ImportOperations {
         VolumeRecord volume = Lookup.volume(control.newest(), name);
         try {
             return barriers.change(
-                    List.of(volume),
-                    held ->
-                            new VolumeCommand.BeginImport(
-                                    volume.id(), held.getOrDefault(volume.id(), 0L), stream, base));
+                    volume,
+                    epoch -> new VolumeCommand.BeginImport(volume.id(), epoch, stream, base));
         } catch (ControlException e) {
             if (base == 0) {
                 volumes.delete(name, true); // it was created for the import
@@ -365,11 +362,11 @@ public final class ImportOperations {
         }
         long millis = control.env().millis();
         barriers.change(
-                List.of(volume),
-                held ->
+                volume,
+                epoch ->
                         new VolumeCommand.FinishImport(
                                 volume.id(),
-                                held.getOrDefault(volume.id(), 0L),
+                                epoch,
                                 found.running().stream(),
                                 snapshot,
                                 origin,
@@ -394,10 +391,7 @@ public final class ImportOperations {
                     now -> new VolumeCommand.CancelImport(now.id(), now.accessEpoch(), stream));
         } else {
             barriers.change(
-                    List.of(volume),
-                    held ->
-                            new VolumeCommand.CancelImport(
-                                    volume.id(), held.getOrDefault(volume.id(), 0L), stream));
+                    volume, epoch -> new VolumeCommand.CancelImport(volume.id(), epoch, stream));
         }
     }
 }

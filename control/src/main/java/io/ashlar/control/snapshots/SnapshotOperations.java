@@ -255,11 +255,7 @@ public record SnapshotOperations(ControlAccess control, Barriers barriers) {
                 throw ControlException.invalid(
                         "both 'keep' and 'discard' are given", "give one of them");
             }
-            barriers.change(
-                    List.of(record),
-                    held ->
-                            new SnapshotCommand.Revert(
-                                    record.id(), held.getOrDefault(record.id(), 0L), layer));
+            barriers.change(record, epoch -> new SnapshotCommand.Revert(record.id(), epoch, layer));
             return found.view();
         }
         long millis = control.env().millis();
@@ -269,14 +265,10 @@ public record SnapshotOperations(ControlAccess control, Barriers barriers) {
                         : request.keep();
         ControlState after =
                 barriers.change(
-                        List.of(record),
-                        held ->
+                        record,
+                        epoch ->
                                 new SnapshotCommand.RollBack(
-                                        record.id(),
-                                        held.getOrDefault(record.id(), 0L),
-                                        layer,
-                                        keep,
-                                        millis));
+                                        record.id(), epoch, layer, keep, millis));
         return in(after, volume, keep).view();
     }
 

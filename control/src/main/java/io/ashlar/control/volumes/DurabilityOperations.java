@@ -8,7 +8,6 @@ import io.ashlar.control.core.Lookup;
 import io.ashlar.metadata.volumes.Durability;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
-import java.util.List;
 
 /** Raises a volume's durability from replicated to sync (ADR 19). */
 public record DurabilityOperations(
@@ -30,11 +29,7 @@ public record DurabilityOperations(
                     "create another volume with durability 'replicated', and copy the data");
         }
         if (!isReplicated && volume.traits().durability() == Durability.REPLICATED) {
-            barriers.change(
-                    List.of(volume),
-                    held ->
-                            new VolumeCommand.HardenVolume(
-                                    volume.id(), held.getOrDefault(volume.id(), 0L)));
+            barriers.change(volume, epoch -> new VolumeCommand.HardenVolume(volume.id(), epoch));
         }
         return volumes.show(name);
     }

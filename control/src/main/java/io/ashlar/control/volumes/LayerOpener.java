@@ -4,6 +4,7 @@ import io.ashlar.common.Clock;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.Barriers;
 import io.ashlar.control.tasks.Task;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.model.Outcome;
@@ -158,13 +159,9 @@ public final class LayerOpener {
     /** A failure is left to the next cold time. */
     private boolean open(VolumeRecord volume) throws InterruptedException {
         var outcomes = new ArrayBlockingQueue<Outcome>(1);
-        snapshots.change(
-                List.of(volume.id()),
-                held ->
-                        new VolumeCommand.OpenLayer(
-                                volume.id(), held.getOrDefault(volume.id(), 0L)),
-                Runnable::run,
-                outcomes::add);
+        VolumeId id = volume.id();
+        var command = Barriers.atEpochOf(id, epoch -> new VolumeCommand.OpenLayer(id, epoch));
+        snapshots.change(List.of(id), command, Runnable::run, outcomes::add);
         Outcome outcome = outcomes.poll(OUTCOME_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         if (!(outcome instanceof Outcome.Applied)) {
             LOG.info("cannot add a layer to volume {}: {}", volume.name(), outcome);

@@ -19,7 +19,6 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -76,15 +75,10 @@ public record ResizeOperations(
         }
         long millis = control.env().millis();
         return barriers.change(
-                List.of(volume),
-                held ->
+                volume,
+                epoch ->
                         new VolumeCommand.ShrinkVolume(
-                                volume.id(),
-                                held.getOrDefault(volume.id(), 0L),
-                                volume.bytes(),
-                                bytes,
-                                keep,
-                                millis));
+                                volume.id(), epoch, volume.bytes(), bytes, keep, millis));
     }
 
     private void shrinkChecked(VolumeRecord volume, long bytes, BooleanSupplier isClientGone) {
@@ -98,9 +92,7 @@ public record ResizeOperations(
         ControlState before =
                 barriers.changeUnaudited(
                         volume,
-                        held ->
-                                new SnapshotCommand.TakeCopyPoint(
-                                        volume.id(), held.getOrDefault(volume.id(), 0L), key));
+                        epoch -> new SnapshotCommand.TakeCopyPoint(volume.id(), epoch, key));
         SnapshotRecord looked = frozenBy(before, volume, key);
         try {
             Long data = contents.firstData(before, volume, looked, bytes);

@@ -1,6 +1,7 @@
 package io.ashlar.control.volumes;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.Barriers;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,16 +86,12 @@ public record Unmapping(ControlAccess control, VolumeSnapshots snapshots, HostFe
                 || state.mappingBook().modes().containsKey(id)) {
             return;
         }
+        LongFunction<Command> delete =
+                epoch -> new HostCommand.KeepMappings(new VolumeCommand.DeleteVolume(id, epoch));
+        var held = Barriers.atEpochOf(id, delete);
         try {
-            control.submittedPlain(done ->
-                    snapshots.change(
-                            List.of(id),
-                            epochs ->
-                                    new HostCommand.KeepMappings(
-                                            new VolumeCommand.DeleteVolume(
-                                                    id, epochs.getOrDefault(id, 0L))),
-                            Runnable::run,
-                            done));
+            control.submittedPlain(
+                    done -> snapshots.change(List.of(id), held, Runnable::run, done));
         } catch (ControlException e) {
             if (!e.is(ControlException.Kind.NOT_FOUND)
                     && !e.failure().code().equals("in_use")) { // neither deleted nor mapped again
@@ -158,13 +156,10 @@ public record Unmapping(ControlAccess control, VolumeSnapshots snapshots, HostFe
             return false;
         }
         VolumeId id = volume.id();
+        var held = Barriers.atEpochOf(id, epoch -> command.apply(id, epoch));
         try {
             control.submitted((asked, done) ->
-                    snapshots.change(
-                            List.of(id),
-                            epochs -> asked.apply(command.apply(id, epochs.getOrDefault(id, 0L))),
-                            Runnable::run,
-                            done));
+                    snapshots.change(List.of(id), held.andThen(asked), Runnable::run, done));
             return true;
         } catch (ControlException e) {
             if (!e.failure().code().equals("stale")) {
