@@ -4,14 +4,13 @@ import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
+import io.ashlar.control.core.Timestamps;
 import io.ashlar.metadata.access.ApiToken;
 import io.ashlar.metadata.access.Role;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.security.JoinToken;
 import io.ashlar.security.NodeIdentity;
 import io.ashlar.security.Secrets;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Authenticates requests to a secure node, by token or by node certificate. */
@@ -122,8 +121,7 @@ public final class Authenticator {
         }
         ApiToken token = found.orElseThrow(() -> refusal("the token is unknown or was revoked"));
         if (token.isExpiredAt(control.env().millis())) {
-            Instant end =
-                    Instant.ofEpochMilli(token.expiresMillis()).truncatedTo(ChronoUnit.SECONDS);
+            String end = Timestamps.of(token.expiresMillis());
             throw refusal("the token '" + token.name() + "' expired at " + end);
         }
         return token;

@@ -29,23 +29,17 @@ public record LockOperations(ControlAccess control, NodeId self, boolean isSecur
                 settings.delaySeconds(),
                 settings.trashSecondsMin(),
                 book.snapshots().values().stream().mapToInt(Map::size).sum(),
-                book.pending().stream()
-                        .map(change ->
-                                new Schemas.DelayedChange(
-                                        change.id(), change.description(), change.due().date()))
-                        .toList(),
-                book.votes().stream()
-                        .map(vote ->
-                                new Schemas.ReleaseVote(
-                                        vote.node().value(),
-                                        vote.volume()
-                                                .map(id ->
-                                                        state.volumes().containsKey(id)
-                                                                ? state.volume(id).name()
-                                                                : id.toString())
-                                                .orElse(null),
-                                        vote.end().date()))
-                        .toList());
+                book.pending().stream().map(LockOperations::view).toList(),
+                book.votes().stream().map(vote -> view(state, vote)).toList());
+    }
+
+    private static Schemas.DelayedChange view(LockBook.PendingChange change) {
+        return new Schemas.DelayedChange(change.id(), change.description(), change.due().date());
+    }
+
+    private static Schemas.ReleaseVote view(ControlState state, LockBook.ReleaseVote vote) {
+        String volume = vote.volume().map(id -> Lookup.nameOf(state, id)).orElse(null);
+        return new Schemas.ReleaseVote(vote.node().value(), volume, vote.end().date());
     }
 
     /** Changes the settings that the request names. */
@@ -94,12 +88,8 @@ public record LockOperations(ControlAccess control, NodeId self, boolean isSecur
                     "a release needs either 'volume' or 'all'", "give one of them");
         }
         Optional<VolumeId> volume = Optional.ofNullable(request.volume()).map(this::volume);
-        return new Schemas.Released(
-                (int)
-                        control.submit(
-                                        new LockCommand.VoteRelease(
-                                                self, volume, control.env().millis()))
-                                .value());
+        var vote = new LockCommand.VoteRelease(self, volume, control.env().millis());
+        return new Schemas.Released((int) control.submit(vote).value());
     }
 
     /** A live volume, or else one in the trash. */

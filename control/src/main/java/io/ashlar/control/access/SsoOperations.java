@@ -87,12 +87,10 @@ public final class SsoOperations {
     }
 
     private static SsoSettings settings(ControlState state) {
-        return state.access()
-                .sso()
-                .orElseThrow(() ->
-                        ControlException.notFound(
-                                "single sign-on is off",
-                                "use a token, or set it up with 'ashlar sso set'"));
+        return ControlException.found(
+                state.access().sso().orElse(null),
+                "single sign-on is off",
+                "use a token, or set it up with 'ashlar sso set'");
     }
 
     /** Reads the provider's configuration first. */

@@ -16,12 +16,10 @@ public final class PolicyStatuses {
     private PolicyStatuses() {}
 
     public static BackupPolicy named(ControlState state, String name) {
-        BackupPolicy policy = state.backups().policies().get(name);
-        if (policy == null) {
-            throw ControlException.notFound(
-                    "there is no policy '" + name + "'", "list them with 'ashlar backup status'");
-        }
-        return policy;
+        return ControlException.found(
+                state.backups().policies().get(name),
+                "there is no policy '" + name + "'",
+                "list them with 'ashlar backup status'");
     }
 
     public static void update(

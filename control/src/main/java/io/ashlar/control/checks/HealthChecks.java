@@ -3,9 +3,9 @@ package io.ashlar.control.checks;
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.api.Schemas.HealthReport;
 import io.ashlar.api.Schemas.Mute;
+import io.ashlar.control.core.Timestamps;
 import io.ashlar.metadata.health.HealthMute;
 import io.ashlar.metadata.state.ControlState;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -143,7 +143,7 @@ public final class HealthChecks {
         return new Mute(
                 mute.code(),
                 mute.subject().isEmpty() ? null : mute.subject(),
-                Instant.ofEpochSecond(mute.untilMillis() / 1000).toString());
+                Timestamps.of(mute.untilMillis()));
     }
 
     /** The lines of the status field {@code warnings}. */

@@ -32,11 +32,9 @@ public record JobOperations(ControlAccess control, ClusterOperations cluster, Jo
 
     private static Schemas.Job show(ControlState state, String text) {
         JobRecord job = state.jobs().all().get(id(text));
-        if (job == null) {
-            throw ControlException.notFound(
-                    "there is no job '" + text + "'", "list the jobs with 'ashlar job list'");
-        }
-        return JobViews.of(state, job);
+        String remedy = "list the jobs with 'ashlar job list'";
+        return JobViews.of(
+                state, ControlException.found(job, "there is no job '" + text + "'", remedy));
     }
 
     private static long id(String text) {
@@ -115,17 +113,8 @@ public record JobOperations(ControlAccess control, ClusterOperations cluster, Jo
     }
 
     private static Optional<VolumeId> volume(ControlState state, Schemas.StartJob request) {
-        String name = request.volume();
-        if (name == null) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                state.volumeNamed(name)
-                        .map(VolumeRecord::id)
-                        .orElseThrow(() ->
-                                ControlException.notFound(
-                                        "there is no volume '" + name + "'",
-                                        "list the volumes with 'ashlar volume list'")));
+        return Optional.ofNullable(request.volume())
+                .map(name -> Lookup.volumeNamed(state, name).id());
     }
 
     public Schemas.Job pause(String job) {

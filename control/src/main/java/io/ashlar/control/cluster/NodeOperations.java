@@ -44,11 +44,10 @@ public record NodeOperations(
 
     /** Drains a node onto its successor, and returns the node. */
     public Schemas.Node replace(String text, Schemas.ReplaceNode request) {
-        if (request.by() == null) {
-            throw ControlException.invalid("'by' is missing", "name the node that takes its place");
-        }
+        int by =
+                ControlException.required(request.by(), "by", "name the node that takes its place");
         ControlState state = control.current();
-        NodeId successor = Lookup.node(state, Integer.toString(request.by())).id();
+        NodeId successor = Lookup.node(state, Integer.toString(by)).id();
         control.submit(
                 new ClusterCommand.ReplaceNode(
                         Lookup.node(state, text).id(), successor, stamps.now()));

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 
 /** Requests about pools. */
@@ -81,9 +80,7 @@ public record PoolOperations(
         Pool planned = new Pool(0, name, groups, replicas, inSyncMin, compression).with(layout);
         String problem = LayoutRules.problem(state, planned);
         if (problem != null) {
-            throw ControlException.of(
-                    new Outcome.Rejected(
-                            state.index(), Outcome.Reason.INVALID, "pool " + name + " " + problem));
+            throw ControlException.invalid("pool " + name + " " + problem);
         }
         List<Placement> placements;
         try {
@@ -263,6 +260,6 @@ public record PoolOperations(
     }
 
     private static List<Schemas.Pool> views(ControlState state) {
-        return new ClusterViews(state, Map.of(), Set.of()).pools();
+        return ClusterViews.plain(state).pools();
     }
 }

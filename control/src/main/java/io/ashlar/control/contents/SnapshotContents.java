@@ -88,19 +88,13 @@ public record SnapshotContents(
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed
     public record Piece(byte[] data, int checksum) {}
 
+    /** Long exports name snapshots by id, because a name can be reused. */
     private static Found find(ControlState state, String volume, String name) {
         VolumeRecord record = Lookup.withSnapshots(state, volume);
         SnapshotRecord snapshot =
-                byId(state, record, name).orElseGet(() -> Lookup.snapshot(state, record, name));
+                Lookup.snapshotWithId(state, record, name)
+                        .orElseGet(() -> Lookup.snapshot(state, record, name));
         return new Found(record, snapshot.layer(), snapshot.bytes());
-    }
-
-    /** Long exports name snapshots by id, because a name can be reused. */
-    private static Optional<SnapshotRecord> byId(
-            ControlState state, VolumeRecord volume, String id) {
-        return volume.layers().snapshots().values().stream()
-                .filter(each -> Lookup.snapshotId(state, volume, each).toString().equals(id))
-                .findFirst();
     }
 
     // ---- extents
@@ -344,7 +338,9 @@ public record SnapshotContents(
     public Piece data(String volume, String name, long offset, int length) {
         ControlState near = control.newest();
         boolean isKnown =
-                near.volumeNamed(volume).flatMap(record -> byId(near, record, name)).isPresent();
+                near.volumeNamed(volume)
+                        .flatMap(record -> Lookup.snapshotWithId(near, record, name))
+                        .isPresent();
         ControlState state = isKnown ? near : control.current();
         Found found = find(state, volume, name);
         long bytes = found.bytes();

@@ -79,11 +79,23 @@ public final class ControlException extends RuntimeException {
     }
 
     /** Returns the value of a request's field, and throws if it is missing. */
-    public static String required(@Nullable String value, String field) {
+    public static <T> T required(@Nullable T value, String field) {
+        return required(value, field, "give it");
+    }
+
+    public static <T> T required(@Nullable T value, String field, String remedy) {
         if (value == null) {
-            throw invalid("'" + field + "' is missing", "give it");
+            throw invalid("'" + field + "' is missing", remedy);
         }
         return value;
+    }
+
+    /** Returns the result of a lookup, and throws {@code not_found} if there is none. */
+    public static <T> T found(@Nullable T object, String message, String remedy) {
+        if (object == null) {
+            throw notFound(message, remedy);
+        }
+        return object;
     }
 
     /** Converts a rejection by the state machine. */

@@ -1,5 +1,6 @@
 package io.ashlar.control.core;
 
+import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
@@ -30,14 +31,13 @@ public final class Lookup {
     }
 
     public static Optional<VolumeRecord> identified(ControlState state, String reference) {
-        Optional<VolumeRecord> found =
-                idIn(reference)
-                        .flatMap(id ->
-                                state.volumes().values().stream()
-                                        .filter(v -> v.identity().equals(id))
-                                        .findFirst());
+        Optional<VolumeRecord> found = idIn(reference).flatMap(id -> withIdentity(state, id));
         found.ifPresent(volume -> ChangeRequest.auditName(reference, volume.name()));
         return found;
+    }
+
+    private static Optional<VolumeRecord> withIdentity(ControlState state, UUID id) {
+        return state.volumes().values().stream().filter(v -> v.identity().equals(id)).findFirst();
     }
 
     /** How requests refer to a volume: a deleted one has no name. */
@@ -56,24 +56,33 @@ public final class Lookup {
     public static VolumeRecord volume(ControlState state, String name) {
         return identified(state, name)
                 .filter(volume -> !volume.isTrashed())
-                .or(() -> state.volumeNamed(name))
-                .orElseThrow(() ->
-                        ControlException.notFound(
-                                "there is no volume '" + name + "'",
-                                "list the volumes with 'ashlar volume list'"));
+                .orElseGet(() -> volumeNamed(state, name));
+    }
+
+    public static VolumeRecord volumeNamed(ControlState state, String name) {
+        return ControlException.found(
+                state.volumeNamed(name).orElse(null),
+                "there is no volume '" + name + "'",
+                "list the volumes with 'ashlar volume list'");
+    }
+
+    /** A volume's name, or its id if it is gone. */
+    public static String nameOf(ControlState state, VolumeId id) {
+        VolumeRecord volume = state.volumes().get(id);
+        return volume == null ? id.toString() : volume.name();
     }
 
     public static Pool pool(ControlState state, String name) {
-        return state.poolNamed(name)
-                .orElseThrow(() ->
-                        state.pools().isEmpty()
-                                ? ControlException.unavailable(
-                                        "not_founded",
-                                        "the cluster has no pool yet",
-                                        "wait until all voters have started")
-                                : ControlException.notFound(
-                                        "there is no pool '" + name + "'",
-                                        "list the pools with 'ashlar pool list'"));
+        if (state.pools().isEmpty()) {
+            throw ControlException.unavailable(
+                    "not_founded",
+                    "the cluster has no pool yet",
+                    "wait until all voters have started");
+        }
+        return ControlException.found(
+                state.poolNamed(name).orElse(null),
+                "there is no pool '" + name + "'",
+                "list the pools with 'ashlar pool list'");
     }
 
     /**
@@ -94,22 +103,27 @@ public final class Lookup {
     public static SnapshotRecord snapshot(ControlState state, VolumeRecord volume, String name) {
         SnapshotRecord snapshot =
                 idIn(name)
-                        .flatMap(id ->
-                                volume.layers().snapshots().values().stream()
-                                        .filter(each -> snapshotId(state, volume, each).equals(id))
-                                        .findFirst())
+                        .flatMap(id -> snapshotWithId(state, volume, id.toString()))
                         .orElseGet(() -> snapshot(volume, name));
         ChangeRequest.auditName(name, snapshot.name());
         return snapshot;
     }
 
+    /**
+     * @param id a {@link #snapshotId} as text
+     */
+    public static Optional<SnapshotRecord> snapshotWithId(
+            ControlState state, VolumeRecord volume, String id) {
+        return volume.layers().snapshots().values().stream()
+                .filter(each -> snapshotId(state, volume, each).toString().equals(id))
+                .findFirst();
+    }
+
     public static SnapshotRecord snapshot(VolumeRecord volume, String name) {
-        return volume.layers()
-                .snapshotNamed(name)
-                .orElseThrow(() ->
-                        ControlException.notFound(
-                                "volume " + volume.name() + " has no snapshot '" + name + "'",
-                                "list them with 'ashlar snapshot list " + volume.name() + "'"));
+        return ControlException.found(
+                volume.layers().snapshotNamed(name).orElse(null),
+                "volume " + volume.name() + " has no snapshot '" + name + "'",
+                "list them with 'ashlar snapshot list " + volume.name() + "'");
     }
 
     public static NodeRecord node(ControlState state, String text) {

@@ -14,7 +14,6 @@ import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.metadata.hosts.HostCommand;
 import io.ashlar.metadata.hosts.HostRecord;
-import io.ashlar.metadata.model.Outcome;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -38,19 +37,14 @@ public final class HostSecretOperations {
 
     public Schemas.Host setChap(String host, Schemas.HostChap request, boolean force) {
         String name = InitiatorName.parse(host);
-        if (request.secret() == null) {
-            throw ControlException.invalid(
-                    "'secret' is missing",
-                    "give the host's secret, or DELETE to turn off authentication");
-        }
+        String remedy = "give the host's secret, or DELETE to turn off authentication";
         ChapSecrets secrets =
                 new ChapSecrets(
-                        Secret.of(request.secret()),
+                        Secret.of(ControlException.required(request.secret(), "secret", remedy)),
                         Optional.ofNullable(request.mutualSecret()).map(Secret::of));
         Optional<String> problem = secrets.problem();
         if (problem.isPresent()) {
-            throw ControlException.of(
-                    new Outcome.Rejected(0, Outcome.Reason.INVALID, problem.get()));
+            throw ControlException.invalid(problem.get());
         }
         ClusterKeys shared = keys.shared();
         refuseReversed(name, secrets, shared);
@@ -112,16 +106,13 @@ public final class HostSecretOperations {
     }
 
     private static NvmeKey parse(NvmeKey.Kind kind, String field, @Nullable String text) {
-        if (text == null) {
-            throw ControlException.invalid(
-                    "'" + field + "' is missing", "give the host's key, or DELETE to remove it");
-        }
+        String key =
+                ControlException.required(
+                        text, field, "give the host's key, or DELETE to remove it");
         try {
-            return NvmeKey.parse(kind, text);
+            return NvmeKey.parse(kind, key);
         } catch (NvmeKey.InvalidException e) {
-            throw ControlException.of(
-                    new Outcome.Rejected(
-                            0, Outcome.Reason.INVALID, "'" + field + "': " + e.getMessage()));
+            throw ControlException.invalid("'" + field + "': " + e.getMessage());
         }
     }
 

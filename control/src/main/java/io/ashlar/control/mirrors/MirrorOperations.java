@@ -81,13 +81,10 @@ public final class MirrorOperations {
     }
 
     private static Mirror named(ControlState state, String name) {
-        Mirror mirror = state.mirrors().all().get(name);
-        if (mirror == null) {
-            throw ControlException.notFound(
-                    "there is no mirror " + Names.quoted(name),
-                    "list them with 'ashlar mirror status'");
-        }
-        return mirror;
+        return ControlException.found(
+                state.mirrors().all().get(name),
+                "there is no mirror " + Names.quoted(name),
+                "list them with 'ashlar mirror status'");
     }
 
     public Schemas.MirrorStatus show(String name) {

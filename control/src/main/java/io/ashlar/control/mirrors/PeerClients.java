@@ -9,7 +9,6 @@ import io.ashlar.metadata.state.ControlState;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** This node's client for each peer. Thread-safe. */
@@ -30,12 +29,11 @@ public final class PeerClients implements AutoCloseable {
 
     /** Throws a {@link ControlException} unless the clusters are paired. */
     public static MirrorPeer.Link link(ControlState state, String peer) {
-        return Optional.ofNullable(state.mirrors().peers().get(peer))
-                .flatMap(MirrorPeer::link)
-                .orElseThrow(() ->
-                        ControlException.notFound(
-                                "this cluster is not paired with a peer " + Names.quoted(peer),
-                                "run 'ashlar mirror peer invite' on one cluster, and 'ashlar mirror peer add' on the other"));
+        MirrorPeer known = state.mirrors().peers().get(peer);
+        return ControlException.found(
+                known == null ? null : known.link().orElse(null),
+                "this cluster is not paired with a peer " + Names.quoted(peer),
+                "run 'ashlar mirror peer invite' on one cluster, and 'ashlar mirror peer add' on the other");
     }
 
     public synchronized PeerClient of(String peer) {
@@ -44,18 +42,17 @@ public final class PeerClients implements AutoCloseable {
         if (entry != null && entry.link().equals(link)) {
             return entry.client();
         }
-        byte[] token =
-                keys.get()
-                        .open(MirrorPeer.purpose(peer), link.token())
-                        .orElseThrow(() ->
-                                ControlException.conflict(
-                                        "no_key",
-                                        "cluster key "
-                                                + link.token().key()
-                                                + ", which encrypts the token of peer "
-                                                + peer
-                                                + ", is missing",
-                                        "put it back into the key file"));
+        byte[] token = keys.get().open(MirrorPeer.purpose(peer), link.token()).orElse(null);
+        if (token == null) {
+            throw ControlException.conflict(
+                    "no_key",
+                    "cluster key "
+                            + link.token().key()
+                            + ", which encrypts the token of peer "
+                            + peer
+                            + ", is missing",
+                    "put it back into the key file");
+        }
         if (entry != null) {
             entry.client().close();
         }

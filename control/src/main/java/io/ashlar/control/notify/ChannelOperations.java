@@ -113,12 +113,9 @@ public record ChannelOperations(ControlAccess control, KeyOperations keys, Couri
     }
 
     private NotificationChannel named(String name) {
-        NotificationChannel channel = control.current().administration().channels().get(name);
-        if (channel == null) {
-            throw ControlException.notFound(
-                    "there is no channel " + Names.quoted(name),
-                    "list them with 'ashlar notify list'");
-        }
-        return channel;
+        return ControlException.found(
+                control.current().administration().channels().get(name),
+                "there is no channel " + Names.quoted(name),
+                "list them with 'ashlar notify list'");
     }
 }

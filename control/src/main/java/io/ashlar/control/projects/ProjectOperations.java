@@ -33,10 +33,7 @@ public record ProjectOperations(ControlAccess control) {
     }
 
     public Schemas.Project create(Schemas.CreateProject request) {
-        String name = request.name();
-        if (name == null) {
-            throw ControlException.invalid("'name' is missing", "give the project a name");
-        }
+        String name = ControlException.required(request.name(), "name", "give the project a name");
         var quotas =
                 Objects.requireNonNullElse(
                         request.quotas(), new Schemas.Quotas(null, null, null, null, null, null));

@@ -42,10 +42,7 @@ public record CloneOperations(ControlAccess control, VolumeOperations volumes, B
 
     public Creation.Result<Schemas.Volume> clone(
             String volume, @Nullable String snapshot, Schemas.CloneVolume request) {
-        String name = request.name();
-        if (name == null) {
-            throw ControlException.invalid("'name' is missing", "name the new volume");
-        }
+        String name = ControlException.required(request.name(), "name", "name the new volume");
         boolean hasSize = request.size() != null || request.bytes() != null;
         Wanted wanted =
                 new Wanted(

@@ -71,13 +71,9 @@ public final class ImportOperations {
 
     /** Starts an import, or returns the position at which to resume one. */
     public Schemas.Import begin(String name, Schemas.BeginImport request) {
-        UUID stream = request.stream();
-        Long bytes = request.bytes();
-        if (stream == null || bytes == null) {
-            throw ControlException.invalid(
-                    stream == null ? "'stream' is missing" : "'bytes' is missing",
-                    "give the stream's id and its volume's size");
-        }
+        String remedy = "give the stream's id and its volume's size";
+        UUID stream = ControlException.required(request.stream(), "stream", remedy);
+        long bytes = ControlException.required(request.bytes(), "bytes", remedy);
         long end = control.env().nanos() + COMPARE_MAX.toNanos();
         ControlState state = control.current();
         VolumeRecord volume = state.volumeNamed(name).orElse(null);
@@ -174,18 +170,14 @@ public final class ImportOperations {
                     "it may have been imported before; if it is a different snapshot, rename it");
         }
         SnapshotRecord base =
-                volume.layers().snapshots().values().stream()
-                        .filter(each ->
-                                Lookup.snapshotId(state, volume, each).equals(request.base()))
-                        .findFirst()
-                        .orElseThrow(() ->
-                                ControlException.conflict(
-                                        "wrong_base",
-                                        "volume "
-                                                + volume.name()
-                                                + " does not have the stream's base snapshot",
-                                        "import that one first, or export --from one that 'ashlar"
-                                                + " snapshot list' shows here with the same id"));
+                Lookup.snapshotWithId(state, volume, String.valueOf(request.base())).orElse(null);
+        if (base == null) {
+            throw ControlException.conflict(
+                    "wrong_base",
+                    "volume " + volume.name() + " does not have the stream's base snapshot",
+                    "import that one first, or export --from one that 'ashlar"
+                            + " snapshot list' shows here with the same id");
+        }
         if (request.bytes() != null && request.bytes() < volume.bytes()) {
             throw ControlException.conflict(
                     "wrong_base",

@@ -89,12 +89,9 @@ public record ScheduleOperations(ControlAccess control) {
                                         wanted.lockSeconds(),
                                         former == null ? 0L : former.lockSeconds()))));
         ControlState made = control.newest();
-        SnapshotSchedule set = made.schedules().get(name);
-        if (set == null) {
-            throw ControlException.notFound(
-                    "schedule '" + name + "' was deleted meanwhile", "make it again");
-        }
-        return view(made, set);
+        String problem = "schedule '" + name + "' was deleted meanwhile";
+        return view(
+                made, ControlException.found(made.schedules().get(name), problem, "make it again"));
     }
 
     public void delete(String name) {

@@ -18,7 +18,6 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -274,14 +273,7 @@ public record SnapshotOperations(ControlAccess control, Barriers barriers) {
 
     /** Rolls a volume back to the newest snapshot of what its hosts saw at a given time. */
     public Schemas.Rewound rewind(String name, Schemas.Rewind request) {
-        Instant to;
-        try {
-            to = Instant.parse(request.to() == null ? "" : request.to());
-        } catch (DateTimeParseException e) {
-            throw ControlException.invalid(
-                    "'to' is not a time: " + request.to(),
-                    "write for example 2026-12-17T10:00:00Z");
-        }
+        Instant to = Instant.ofEpochMilli(Timestamps.parse(String.valueOf(request.to()), "to"));
         ControlState state = control.current();
         SnapshotRecord newest = RewindTarget.snapshot(Lookup.volume(state, name), to);
         String kept = rollBack(name, newest.name(), new Schemas.RollBack(null, null)).name();

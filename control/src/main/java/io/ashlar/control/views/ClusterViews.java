@@ -7,6 +7,7 @@ import io.ashlar.common.Naa;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.crypt.SealedNvmeKeys;
+import io.ashlar.control.core.Lookup;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.NodeRecord.AdminState;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -325,7 +326,7 @@ public final class ClusterViews {
         MappingMode mode = state.mappingBook().modeOf(mapping.volume(), MappingTarget.of(mapping));
         return new Schemas.Mapping(
                 mapping.host(),
-                nameOf(mapping.volume()),
+                Lookup.nameOf(state, mapping.volume()),
                 mapping.lun(),
                 mapping.group().orElse(null),
                 flag(mode.isReadOnly()),
@@ -353,11 +354,6 @@ public final class ClusterViews {
         return mappingsByHost;
     }
 
-    private String nameOf(io.ashlar.common.VolumeId id) {
-        VolumeRecord volume = state.volumes().get(id);
-        return volume == null ? id.toString() : volume.name();
-    }
-
     public List<Schemas.HostGroup> hostGroups() {
         return state.hostGroups().values().stream().map(this::hostGroup).toList();
     }
@@ -370,7 +366,7 @@ public final class ClusterViews {
                             state.mappingBook().modeOf(volume, MappingTarget.group(group.name()));
                     mappings.add(
                             new Schemas.GroupMapping(
-                                    nameOf(volume),
+                                    Lookup.nameOf(state, volume),
                                     lun,
                                     flag(mode.isReadOnly()),
                                     flag(mode.isExclusive())));

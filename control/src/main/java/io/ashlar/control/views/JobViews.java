@@ -3,13 +3,13 @@ package io.ashlar.control.views;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Timestamps;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.jobs.JobKind;
 import io.ashlar.metadata.jobs.JobRecord;
 import io.ashlar.metadata.model.JobStamp;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.Locale;
 
 /** Jobs as the API shows them. */
@@ -40,7 +40,7 @@ public final class JobViews {
                 job.id(),
                 kind(job.kind()),
                 node == null ? null : node.value(),
-                volume == null ? null : name(state, volume),
+                volume == null ? null : Lookup.nameOf(state, volume),
                 scrub == null ? null : scrub.deep(),
                 job.kind() instanceof JobKind.MovePool move ? pool(state, move.pool()) : null,
                 job.state().name(),
@@ -63,11 +63,6 @@ public final class JobViews {
     private static String pool(ControlState state, int id) {
         Pool pool = state.pools().get(id);
         return pool == null ? Integer.toString(id) : pool.name();
-    }
-
-    private static String name(ControlState state, VolumeId id) {
-        VolumeRecord volume = state.volumes().get(id);
-        return volume == null ? id.toString() : volume.name();
     }
 
     private static String who(JobStamp stamp) {

@@ -2,6 +2,7 @@ package io.ashlar.control.views;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.common.Sizes;
+import io.ashlar.control.core.Lookup;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.replication.ScrubStatus;
@@ -82,7 +83,7 @@ public final class ScrubViews {
         VolumeRecord volume = state.volumes().get(place.chunk().volume());
         int chunkBytes = volume == null ? Sizes.CHUNK_BYTES_DEFAULT : volume.chunkBytes();
         return new Schemas.Lost(
-                volume == null ? place.chunk().volume().toString() : volume.name(),
+                Lookup.nameOf(state, place.chunk().volume()),
                 place.chunk().index() * chunkBytes + (long) place.block() * Sizes.BLOCK_BYTES,
                 Sizes.BLOCK_BYTES);
     }

@@ -15,10 +15,9 @@ public record DurabilityOperations(
 
     /** Works online. On return, all acknowledged writes are on stable storage. */
     public Schemas.Volume set(String name, Schemas.VolumeSettings wanted) {
-        if (wanted.durability() == null) {
-            throw ControlException.invalid("'durability' is missing", "give 'sync'");
-        }
-        boolean isReplicated = VolumeOperations.isReplicated(wanted.durability());
+        String durability =
+                ControlException.required(wanted.durability(), "durability", "give 'sync'");
+        boolean isReplicated = VolumeOperations.isReplicated(durability);
         VolumeRecord volume = Lookup.volume(control.current(), name);
         if (isReplicated && volume.traits().durability() == Durability.SYNC) {
             throw ControlException.invalid(

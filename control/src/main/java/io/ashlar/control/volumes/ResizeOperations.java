@@ -22,7 +22,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Shrinks volumes (ADR 20). Unless data may be discarded, the contents are frozen and scanned for
@@ -104,7 +103,8 @@ public record ResizeOperations(
             }
             String keep = "before-shrink-" + time;
             ControlState after = shrink(volume, bytes, keep, isClientGone);
-            SnapshotRecord kept = find(after, volume, keep);
+            SnapshotRecord kept =
+                    Lookup.snapshot(after.volumes().getOrDefault(volume.id(), volume), keep);
             if (contents.mayDiffer(after, volume, kept, looked, bytes)) {
                 throw ControlException.conflict(
                         "written",
@@ -141,10 +141,5 @@ public record ResizeOperations(
                         ControlException.notFound(
                                 "volume " + volume.name() + " no longer exists",
                                 "list the volumes"));
-    }
-
-    private static SnapshotRecord find(ControlState state, VolumeRecord volume, String name) {
-        @Nullable VolumeRecord now = state.volumes().get(volume.id());
-        return Lookup.snapshot(now == null ? volume : now, name);
     }
 }

@@ -5,14 +5,13 @@ import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
+import io.ashlar.control.core.Timestamps;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.metadata.volumes.VolumeTraits.Trashed;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -53,15 +52,14 @@ public record TrashOperations(ControlAccess control, VolumeOperations volumes) {
     private Schemas.TrashedVolume view(ControlState state, VolumeRecord volume) {
         Trashed trashed = volume.traits().trashed().orElseThrow();
         Pool pool = state.pools().get(volume.pool());
-        Instant until = Instant.ofEpochMilli(control.env().millis() + trashed.leftMillis());
         return new Schemas.TrashedVolume(
                 volume.id().value(),
                 volume.name(),
                 pool == null ? "" : pool.name(),
                 volume.bytes(),
                 volume.traits().labels(),
-                Instant.ofEpochMilli(trashed.millis()).truncatedTo(ChronoUnit.SECONDS).toString(),
-                until.truncatedTo(ChronoUnit.SECONDS).toString());
+                Timestamps.of(trashed.millis()),
+                Timestamps.of(control.env().millis() + trashed.leftMillis()));
     }
 
     /** Restores a volume from the trash, and returns it. */

@@ -289,10 +289,8 @@ public record VolumeOperations(
 
     /** Renames a volume; hosts are not affected. */
     public Schemas.Volume rename(String name, Schemas.RenameVolume request) {
-        String wanted = request.name();
-        if (wanted == null) {
-            throw ControlException.invalid("'name' is missing", "give the volume's new name");
-        }
+        String wanted =
+                ControlException.required(request.name(), "name", "give the volume's new name");
         change(
                 name,
                 v ->

@@ -3,12 +3,11 @@ package io.ashlar.http.routes;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.ByteSize;
 import io.ashlar.control.core.ChangeRequest;
+import io.ashlar.control.core.Timestamps;
 import io.ashlar.http.contract.ApiPath;
 import io.ashlar.http.contract.Contract;
 import io.ashlar.http.contract.Json;
 import io.ashlar.metadata.access.AuditEntry;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -164,7 +163,7 @@ final class AuditSummary {
         String detail = withoutNames(entry.detail());
         return new Schemas.Audit(
                 entry.index(),
-                Instant.ofEpochMilli(entry.millis()).truncatedTo(ChronoUnit.SECONDS).toString(),
+                Timestamps.of(entry.millis()),
                 entry.user().isEmpty() ? null : entry.user(),
                 entry.address(),
                 entry.node().value(),
