@@ -4,6 +4,7 @@ import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
+import io.ashlar.common.PrintableText;
 import io.ashlar.common.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +28,6 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Finds the series and backups of a repository. An unreadable series affects no other. An index
@@ -186,7 +186,7 @@ public final class Catalog {
                         ? Optional.empty()
                         : Optional.of(
                                 "unreadable series may have backups of that policy: "
-                                        + some(unknown.stream()));
+                                        + PrintableText.some(unknown, NAMED_MAX));
         if (matching.isEmpty()) {
             throw new StorageException(
                     StorageException.Kind.MISSING,
@@ -201,12 +201,13 @@ public final class Catalog {
 
     private static Backup newest(String name, List<SeriesContents> matching) {
         if (matching.size() > 1) {
+            List<String> ends = matching.stream().map(Catalog::end).toList();
             // The newest may be another cluster's, or that of volumes which were just recreated.
             throw StorageException.invalid(
                     "several series of backups have the policy name '"
                             + name
                             + "', and end with "
-                            + some(matching.stream().map(Catalog::end)),
+                            + PrintableText.some(ends, NAMED_MAX),
                     "list the backups, and give the id of one");
         }
         SeriesContents series = matching.getFirst();
@@ -229,12 +230,6 @@ public final class Catalog {
         }
         Backup last = series.backups().getLast();
         return last.id() + " of " + Instant.ofEpochSecond(last.millis() / 1000);
-    }
-
-    private static String some(Stream<String> texts) {
-        List<String> all = texts.toList();
-        return String.join(", ", all.subList(0, Math.min(all.size(), NAMED_MAX)))
-                + (all.size() > NAMED_MAX ? " and " + (all.size() - NAMED_MAX) + " more" : "");
     }
 
     private List<SeriesContents> read(

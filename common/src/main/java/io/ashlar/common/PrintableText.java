@@ -1,8 +1,10 @@
 package io.ashlar.common;
 
+import java.util.Collection;
 import java.util.HexFormat;
+import java.util.stream.Collectors;
 
-/** Makes text from outside safe for one line of a log or a terminal. */
+/** Makes text from outside safe and short enough for one line of a log or a terminal. */
 public final class PrintableText {
     private PrintableText() {}
 
@@ -24,6 +26,12 @@ public final class PrintableText {
             }
         }
         return out.toString();
+    }
+
+    /** Lists the first names, and counts the others: {@code a, b and 3 more}. */
+    public static String some(Collection<String> names, int namedMax) {
+        return names.stream().limit(namedMax).collect(Collectors.joining(", "))
+                + (names.size() > namedMax ? " and " + (names.size() - namedMax) + " more" : "");
     }
 
     private static boolean isPrintable(char c) {

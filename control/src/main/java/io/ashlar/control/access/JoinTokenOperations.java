@@ -95,13 +95,7 @@ public record JoinTokenOperations(
         Map<NodeId, JoinTokenList> answers = peers.get(others, JoinTokenList.class);
         List<IssuedJoinToken> all = new ArrayList<>(tokens.list(state));
         answers.values().forEach(answer -> all.addAll(answer.tokens()));
-        return new JoinTokenList(
-                all,
-                others.stream()
-                        .map(NodeRecord::id)
-                        .filter(node -> !answers.containsKey(node))
-                        .map(NodeId::value)
-                        .toList());
+        return new JoinTokenList(all, Peers.silent(others, answers));
     }
 
     /** The node that has issued a token, unless it is this one. */

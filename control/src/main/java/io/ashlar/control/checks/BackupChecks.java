@@ -3,6 +3,7 @@ package io.ashlar.control.checks;
 import io.ashlar.api.Schemas.Condition;
 import io.ashlar.backup.Backup;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PrintableText;
 import io.ashlar.control.checks.HealthChecks.Raised;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRun;
@@ -13,7 +14,6 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,7 @@ public final class BackupChecks {
                                         policy.settings().repository(),
                                         lost.size(),
                                         policy.name(),
-                                        some(lost)),
+                                        PrintableText.some(lost, NAMED_MAX)),
                         "put its objects back and run 'ashlar backup verify %s', or accept the loss with 'ashlar backup policy set %s --forget-lost'"
                                 .formatted(policy.name(), policy.name()));
             }
@@ -113,17 +113,7 @@ public final class BackupChecks {
             return;
         }
         List<String> parts = new ArrayList<>();
-        lost.forEach((loss, names) ->
-                parts.add(
-                        some(names)
-                                + switch (loss) {
-                                    case DELETED -> " (deleted)";
-                                    case REPLACED -> " (another volume has the name now)";
-                                    case OVER_LIMIT ->
-                                            " (beyond "
-                                                    + Limits.VOLUMES_PER_BACKUP_MAX
-                                                    + " volumes)";
-                                }));
+        lost.forEach((loss, names) -> parts.add(PrintableText.some(names, NAMED_MAX) + why(loss)));
         raised.add(
                 HealthCode.VOLUME_NOT_BACKED_UP,
                 "policy/" + policy.name(),
@@ -139,9 +129,12 @@ public final class BackupChecks {
                                 + "', or delete the policy");
     }
 
-    private static String some(Collection<String> names) {
-        return names.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
-                + (names.size() > NAMED_MAX ? " and " + (names.size() - NAMED_MAX) + " more" : "");
+    private static String why(BackupPolicy.Loss loss) {
+        return switch (loss) {
+            case DELETED -> " (deleted)";
+            case REPLACED -> " (another volume has the name now)";
+            case OVER_LIMIT -> " (beyond " + Limits.VOLUMES_PER_BACKUP_MAX + " volumes)";
+        };
     }
 
     /**

@@ -2,10 +2,12 @@ package io.ashlar.control.checks;
 
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PrintableText;
 import io.ashlar.metadata.cluster.GroupDamage;
 import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
+import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 import java.util.Optional;
@@ -34,36 +36,25 @@ public final class LastCopies {
                         .map(group -> group.id().toString())
                         .toList();
         if (!groups.isEmpty()) {
-            int more = groups.size() - GROUPS_NAMED;
             return Optional.of(
-                    "may have the last replica of placement groups %s%s, since no other works"
-                            .formatted(
-                                    String.join(
-                                            ", ",
-                                            groups.subList(
-                                                    0, Math.min(GROUPS_NAMED, groups.size()))),
-                                    more > 0 ? " and " + more + " more" : ""));
+                    "may have the last replica of placement groups %s, since no other works"
+                            .formatted(PrintableText.some(groups, GROUPS_NAMED)));
         }
-        return state.pools().values().stream()
-                .filter(pool ->
-                        pool.coding().holders().containsKey(device)
-                                && rules.reachableFragments(pool).spare() < 0)
-                .findFirst()
-                .map(pool ->
+        for (Pool pool : state.pools().values()) {
+            if (pool.coding().holders().containsKey(device)
+                    && rules.reachableFragments(pool).spare() < 0) {
+                return Optional.of(
                         "has fragments of pool %s that cannot be rebuilt, since other devices are lost too"
-                                .formatted(pool.name()))
-                // A device stops being a holder when the loss is recorded, and may still undo that.
-                .or(() ->
-                        state.pools().values().stream()
-                                .filter(pool ->
-                                        pool.coding().isActive()
-                                                && !pool.damage()
-                                                        .ranges(GroupDamage.Kind.LOST)
-                                                        .isEmpty())
-                                .findFirst()
-                                .map(pool ->
-                                        "may have fragments of the blocks that pool %s has lost"
-                                                .formatted(pool.name())));
+                                .formatted(pool.name()));
+            }
+        }
+        // A device stops being a holder when the loss is recorded, and may still undo that.
+        return state.pools().values().stream()
+                .filter(pool -> pool.coding().isActive())
+                .filter(pool -> !pool.damage().ranges(GroupDamage.Kind.LOST).isEmpty())
+                .findFirst()
+                .map(Pool::name)
+                .map("may have fragments of the blocks that pool %s has lost"::formatted);
     }
 
     /** The device of a former member is not recorded, and a recovery can use its stale replica. */

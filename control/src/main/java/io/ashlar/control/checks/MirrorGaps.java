@@ -1,6 +1,7 @@
 package io.ashlar.control.checks;
 
 import io.ashlar.api.Schemas.Condition;
+import io.ashlar.common.PrintableText;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.mirrors.MirrorObservations;
@@ -81,7 +82,11 @@ public final class MirrorGaps {
             found.add(
                     HealthCode.MIRROR_NAMES_DIFFER.about(
                             subject,
-                            start + "on peer " + mirror.peer() + ", volume " + shortened(pairs),
+                            start
+                                    + "on peer "
+                                    + mirror.peer()
+                                    + ", volume "
+                                    + PrintableText.some(pairs, NAMED_MAX),
                             "on the destination, free the source's names and make room in their projects, or rename the copies if a cluster has format version 2"));
         }
     }
@@ -162,13 +167,7 @@ public final class MirrorGaps {
     }
 
     private String named(Set<VolumeId> volumes) {
-        return shortened(volumes.stream().map(id -> state.volume(id).name()).toList());
-    }
-
-    private static String shortened(List<String> items) {
-        int more = items.size() - NAMED_MAX;
-        return more <= 0
-                ? String.join(", ", items)
-                : String.join(", ", items.subList(0, NAMED_MAX)) + " and " + more + " more";
+        List<String> names = volumes.stream().map(id -> state.volume(id).name()).toList();
+        return PrintableText.some(names, NAMED_MAX);
     }
 }

@@ -7,6 +7,7 @@ import io.ashlar.common.ErasureCode;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.data.DeviceClass;
+import io.ashlar.control.core.Peers;
 import io.ashlar.control.views.CodingViews;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
@@ -45,10 +46,7 @@ record CapacityViews(ControlState state, Map<NodeId, LocalCapacity> answers) {
                 state.pools().values().stream().map(this::pool).toList(),
                 domains(),
                 filling(),
-                state.nodes().keySet().stream()
-                        .filter(node -> !answers.containsKey(node))
-                        .map(NodeId::value)
-                        .toList(),
+                Peers.silent(state.nodes().values(), answers),
                 lost == null ? null : loss(lost),
                 classes());
     }

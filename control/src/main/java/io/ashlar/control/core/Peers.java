@@ -15,6 +15,15 @@ public interface Peers {
         return nodes.stream().filter(node -> !node.id().equals(self)).toList();
     }
 
+    /** The ids of the nodes that were asked and have not answered. */
+    static List<Integer> silent(Collection<NodeRecord> asked, Map<NodeId, ?> answers) {
+        return asked.stream()
+                .map(NodeRecord::id)
+                .filter(node -> !answers.containsKey(node))
+                .map(NodeId::value)
+                .toList();
+    }
+
     /** Queries all nodes in parallel, for at most a second. Nodes that do not reply are omitted. */
     Map<NodeId, Schemas.Local> ask(Collection<NodeRecord> nodes);
 

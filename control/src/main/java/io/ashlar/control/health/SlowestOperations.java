@@ -52,13 +52,7 @@ public record SlowestOperations(
                                 nowMillis,
                                 volume -> name(state, volume),
                                 new DiskLookup(others)::describe);
-        return new Schemas.SlowCommands(
-                commands,
-                others.stream()
-                        .map(NodeRecord::id)
-                        .filter(node -> !steps.containsKey(node))
-                        .map(NodeId::value)
-                        .toList());
+        return new Schemas.SlowCommands(commands, Peers.silent(others, steps));
     }
 
     private static String name(ControlState state, long id) {

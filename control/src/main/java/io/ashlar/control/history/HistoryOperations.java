@@ -139,11 +139,7 @@ public record HistoryOperations(
                 warnings.add("node " + node.value() + " " + answer.problem());
             }
         });
-        List<String> silent =
-                others.stream()
-                        .filter(node -> !answers.containsKey(node.id()))
-                        .map(node -> Integer.toString(node.id().value()))
-                        .toList();
+        List<String> silent = Peers.silent(others, answers).stream().map(String::valueOf).toList();
         if (!silent.isEmpty() && merged.size() < steps) {
             warnings.add(
                     "points may be missing: no history came from %s %s"

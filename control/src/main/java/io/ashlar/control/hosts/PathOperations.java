@@ -38,13 +38,7 @@ public record PathOperations(
             paths.removeIf(path -> !own.hosts().containsKey(path.host()));
         }
         paths.sort(ORDER);
-        return new HostPaths(
-                paths,
-                others.stream()
-                        .map(NodeRecord::id)
-                        .filter(node -> !answers.containsKey(node))
-                        .map(NodeId::value)
-                        .toList());
+        return new HostPaths(paths, Peers.silent(others, answers));
     }
 
     public HostPaths local() {

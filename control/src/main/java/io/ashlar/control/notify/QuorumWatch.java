@@ -114,17 +114,12 @@ final class QuorumWatch {
                         "node "
                                 + self.value()
                                 + " has no contact with a Raft leader"
-                                + silent(others, answers.keySet()),
+                                + silent(Peers.silent(others, answers)),
                         HealthCode.NO_QUORUM_REMEDY));
     }
 
-    private static String silent(List<NodeRecord> others, Set<NodeId> answering) {
-        List<String> ids =
-                others.stream()
-                        .map(NodeRecord::id)
-                        .filter(id -> !answering.contains(id))
-                        .map(id -> Integer.toString(id.value()))
-                        .toList();
+    private static String silent(List<Integer> nodes) {
+        List<String> ids = nodes.stream().map(String::valueOf).toList();
         return switch (ids.size()) {
             case 0 -> "";
             case 1 -> ", and node " + ids.getFirst() + " does not answer";

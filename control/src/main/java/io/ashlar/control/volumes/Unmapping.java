@@ -1,5 +1,6 @@
 package io.ashlar.control.volumes;
 
+import io.ashlar.common.PrintableText;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.core.Barriers;
 import io.ashlar.control.core.ChangeRequest;
@@ -23,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,19 +124,13 @@ public record Unmapping(ControlAccess control, VolumeSnapshots snapshots, HostFe
         if (results.isEmpty()) {
             return;
         }
-        int more = results.size() - NAMED_VOLUMES_MAX;
-        String names =
-                results.keySet().stream()
-                        .limit(NAMED_VOLUMES_MAX)
-                        .map(control.newest()::nameOf)
-                        .collect(Collectors.joining(", "));
+        List<String> names = results.keySet().stream().map(control.newest()::nameOf).toList();
         throw new ControlException(
                 ControlException.Kind.UNCONFIRMED,
                 "not_fenced",
                 subject
                         + " may not have stopped: no owner of "
-                        + names
-                        + (more > 0 ? " and " + more + " more" : "")
+                        + PrintableText.some(names, NAMED_VOLUMES_MAX)
                         + " confirmed it within "
                         + TIMEOUT.toSeconds()
                         + " s",
