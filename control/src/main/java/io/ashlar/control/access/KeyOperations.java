@@ -20,6 +20,7 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.LocalKeys;
 import io.ashlar.control.core.ProjectContext;
 import io.ashlar.metadata.access.AccessCommand;
+import io.ashlar.metadata.access.SsoSettings;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.cluster.NodeRecord;
@@ -35,12 +36,15 @@ import io.ashlar.metadata.volumes.VolumeCommand;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,72 +59,68 @@ public record KeyOperations(
     /** Further passes catch secrets that were encrypted with an older key during the rotation. */
     private static final int PASSES_MAX = 5;
 
+    /** The id of the cluster key of each stored secret, by the kind of secret. */
+    private record Uses(
+            List<String> hosts,
+            List<String> volumes,
+            List<String> repositories,
+            List<String> peers,
+            List<String> channels,
+            List<String> clientSecret) {
+        static Uses in(ControlState state) {
+            var channels = state.administration().channels().values();
+            var repositories = state.backups().repositories().values();
+            return new Uses(
+                    texts(state.hosts().values().stream().flatMap(h -> h.clusterKeys().stream())),
+                    keysOf(state.volumes().values().stream().flatMap(v -> v.key().stream())),
+                    keysOf(repositories.stream().map(BackupRepository::secrets)),
+                    texts(state.mirrors().tokenKeys().values().stream()),
+                    keysOf(channels.stream().map(NotificationChannel::settings)),
+                    keysOf(state.access().clientSecret().stream()));
+        }
+
+        private static List<String> keysOf(Stream<Sealed> secrets) {
+            return texts(secrets.map(Sealed::key));
+        }
+
+        List<String> all() {
+            return Stream.of(hosts, volumes, repositories, peers, channels, clientSecret)
+                    .flatMap(List::stream)
+                    .toList();
+        }
+    }
+
+    private static List<String> texts(Stream<KeyId> ids) {
+        return ids.map(KeyId::toString).toList();
+    }
+
     /** The keys that are in use or present on any node; this node's newest key is last. */
     public List<Schemas.Key> list() {
         ControlState state = control.current();
         Map<NodeId, Schemas.Local> answers = cluster.answers(state);
-        Set<String> ids = new LinkedHashSet<>();
-        state.hosts()
-                .values()
-                .forEach(host -> host.clusterKeys().forEach(id -> ids.add(id.toString())));
-        state.volumes()
-                .values()
-                .forEach(volume -> volume.key().ifPresent(key -> ids.add(key.key().toString())));
-        state.backups()
-                .repositories()
-                .values()
-                .forEach(each -> ids.add(each.secrets().key().toString()));
-        state.mirrors().tokenKeys().values().forEach(key -> ids.add(key.toString()));
-        state.administration()
-                .channels()
-                .values()
-                .forEach(channel -> ids.add(channel.settings().key().toString()));
-        state.access().clientSecret().ifPresent(secret -> ids.add(secret.key().toString()));
+        Uses uses = Uses.in(state);
+        Set<String> ids = new LinkedHashSet<>(uses.all());
         answers.values().forEach(answer -> ids.addAll(ids(answer)));
         // This node's keys come last, in the order of its file.
-        List<String> own = localKeys.get().keys().ids().stream().map(KeyId::toString).toList();
+        List<String> own = texts(localKeys.get().keys().ids().stream());
         own.forEach(ids::remove);
         ids.addAll(own);
-        return ids.stream().map(id -> view(id, state, answers)).toList();
+        return ids.stream().map(id -> view(id, uses, answers)).toList();
     }
 
-    private static Schemas.Key view(
-            String id, ControlState state, Map<NodeId, Schemas.Local> answers) {
+    private static Schemas.Key view(String id, Uses uses, Map<NodeId, Schemas.Local> answers) {
         return new Schemas.Key(
                 id,
                 answers.entrySet().stream()
                         .filter(answer -> ids(answer.getValue()).contains(id))
                         .map(answer -> answer.getKey().value())
                         .toList(),
-                (int)
-                        state.volumes().values().stream()
-                                .flatMap(volume -> volume.key().stream())
-                                .filter(key -> key.key().toString().equals(id))
-                                .count(),
-                (int)
-                        state.hosts().values().stream()
-                                .flatMap(host -> host.clusterKeys().stream())
-                                .filter(key -> key.toString().equals(id))
-                                .count(),
-                (int)
-                        state.backups().repositories().values().stream()
-                                .filter(each -> each.secrets().key().toString().equals(id))
-                                .count(),
-                (int)
-                        state.mirrors().tokenKeys().values().stream()
-                                .filter(key -> key.toString().equals(id))
-                                .count(),
-                (int)
-                        state.administration().channels().values().stream()
-                                .filter(channel -> channel.settings().key().toString().equals(id))
-                                .count(),
-                (int)
-                        state
-                                .access()
-                                .clientSecret()
-                                .filter(secret -> secret.key().toString().equals(id))
-                                .stream()
-                                .count());
+                Collections.frequency(uses.volumes, id),
+                Collections.frequency(uses.hosts, id),
+                Collections.frequency(uses.repositories, id),
+                Collections.frequency(uses.peers, id),
+                Collections.frequency(uses.channels, id),
+                Collections.frequency(uses.clientSecret, id));
     }
 
     private static Optional<KeyId> keyOf(HostRecord host) {
@@ -237,7 +237,7 @@ public record KeyOperations(
         KeyId newest = own.keys().newest().orElseThrow(() -> noKey(own));
         ControlState state = control.current();
         Map<NodeId, Schemas.Local> answers = cluster.answers(state);
-        List<String> known = own.keys().ids().stream().map(KeyId::toString).toList();
+        List<String> known = texts(own.keys().ids().stream());
         for (NodeRecord node : state.servers()) {
             Schemas.Local answer = answers.get(node.id());
             if (answer == null) {
@@ -263,11 +263,7 @@ public record KeyOperations(
             int before = volumes + hosts;
             volumes += rotateVolumes(control.current(), own.keys(), newest);
             hosts += rotateHosts(control.current(), own.keys(), newest);
-            int resealed =
-                    rotateRepositories(control.current(), own.keys(), newest)
-                            + rotatePeers(control.current(), own.keys(), newest)
-                            + rotateChannels(control.current(), own.keys(), newest)
-                            + rotateClientSecret(control.current(), own.keys(), newest);
+            int resealed = rotateOthers(control.current(), own.keys(), newest);
             if (volumes + hosts == before && resealed == 0) {
                 break;
             }
@@ -280,102 +276,90 @@ public record KeyOperations(
         for (VolumeRecord volume : state.volumes().values()) {
             Optional<Sealed> old = volume.key().filter(key -> !key.key().equals(newest));
             if (old.isPresent()) {
+                String what = "the key of volume " + volume.name();
                 Sealed key =
                         VolumeKey.reseal(keys, old.get())
-                                .orElseThrow(() ->
-                                        unreadable(
-                                                "the key of volume " + volume.name(),
-                                                old.map(Sealed::key)));
-                changed +=
-                        submit(new VolumeCommand.ResealVolumeKey(volume.id(), old.get(), key))
-                                ? 1
-                                : 0;
+                                .orElseThrow(() -> unreadable(what, old.map(Sealed::key)));
+                var command = new VolumeCommand.ResealVolumeKey(volume.id(), old.get(), key);
+                changed += submit(command) ? 1 : 0;
             }
         }
         return changed;
     }
 
-    /** Returns how many repositories had another key. */
-    private int rotateRepositories(ControlState state, ClusterKeys keys, KeyId newest) {
-        int found = 0;
-        for (BackupRepository repository : state.backups().repositories().values()) {
-            Sealed old = repository.secrets();
-            if (!old.key().equals(newest)) {
-                String purpose = BackupRepository.purpose(repository.name());
-                byte[] secrets =
-                        keys.open(purpose, old)
-                                .orElseThrow(() ->
-                                        unreadable(
-                                                "the secrets of repository " + repository.name(),
-                                                Optional.of(old.key())));
-                submit(
-                        new BackupCommand.SetBackupRepository(
-                                repository.with(keys.seal(purpose, secrets)), Optional.of(old)));
-                found++;
-            }
+    /**
+     * A secret that is encrypted for one purpose.
+     *
+     * @param what names it in an error
+     * @param replacement the command that stores it, once it is encrypted again
+     */
+    private record Stored(
+            String what, String purpose, Sealed sealed, Function<Sealed, Command> replacement) {
+        static Stored of(BackupRepository repository) {
+            Optional<Sealed> old = Optional.of(repository.secrets());
+            return new Stored(
+                    "the secrets of repository " + repository.name(),
+                    BackupRepository.purpose(repository.name()),
+                    repository.secrets(),
+                    next -> new BackupCommand.SetBackupRepository(repository.with(next), old));
         }
-        return found;
+
+        static Stored of(MirrorPeer peer, MirrorPeer.Link link) {
+            Optional<MirrorPeer> old = Optional.of(peer);
+            return new Stored(
+                    "the token of peer " + peer.name(),
+                    MirrorPeer.purpose(peer.name()),
+                    link.token(),
+                    next -> new MirrorCommand.SetMirrorPeer(peer.with(link.with(next)), old));
+        }
+
+        static Stored of(NotificationChannel channel) {
+            String name = channel.name();
+            Optional<Sealed> old = Optional.of(channel.settings());
+            return new Stored(
+                    "the settings of channel " + name,
+                    NotificationChannel.purpose(name),
+                    channel.settings(),
+                    next ->
+                            new HealthCommand.SetChannel(
+                                    name, old, Optional.of(channel.with(next))));
+        }
+
+        static Stored of(SsoSettings sso, Sealed secret) {
+            return new Stored(
+                    "the client secret",
+                    sso.secretPurpose(),
+                    secret,
+                    next -> new AccessCommand.ResealClientSecret(secret, next));
+        }
     }
 
-    /** Returns how many mirror peers had another key. */
-    private int rotatePeers(ControlState state, ClusterKeys keys, KeyId newest) {
-        int found = 0;
+    /** Returns how many secrets other than those of volumes and hosts had another key. */
+    private int rotateOthers(ControlState state, ClusterKeys keys, KeyId newest) {
+        List<Stored> secrets = new ArrayList<>();
+        state.backups().repositories().values().forEach(each -> secrets.add(Stored.of(each)));
         for (MirrorPeer peer : state.mirrors().peers().values()) {
-            MirrorPeer.Link link = peer.link().orElse(null);
-            if (link != null && !link.token().key().equals(newest)) {
-                String purpose = MirrorPeer.purpose(peer.name());
-                byte[] token =
-                        keys.open(purpose, link.token())
-                                .orElseThrow(() ->
-                                        unreadable(
-                                                "the token of peer " + peer.name(),
-                                                Optional.of(link.token().key())));
-                submit(
-                        new MirrorCommand.SetMirrorPeer(
-                                peer.with(link.with(keys.seal(purpose, token))),
-                                Optional.of(peer)));
-                found++;
-            }
+            peer.link().ifPresent(link -> secrets.add(Stored.of(peer, link)));
         }
-        return found;
+        state.administration().channels().values().forEach(each -> secrets.add(Stored.of(each)));
+        state.access()
+                .clientSecret()
+                .ifPresent(
+                        each -> secrets.add(Stored.of(state.access().sso().orElseThrow(), each)));
+        secrets.removeIf(secret -> secret.sealed.key().equals(newest));
+        for (Stored secret : secrets) {
+            byte[] clear = open(keys, secret.what, secret.purpose, secret.sealed);
+            submit(secret.replacement.apply(keys.seal(secret.purpose, clear)));
+        }
+        return secrets.size();
     }
 
-    /** Returns how many notification channels had another key. */
-    private int rotateChannels(ControlState state, ClusterKeys keys, KeyId newest) {
-        int found = 0;
-        for (NotificationChannel channel : state.administration().channels().values()) {
-            Sealed old = channel.settings();
-            if (!old.key().equals(newest)) {
-                String purpose = NotificationChannel.purpose(channel.name());
-                byte[] settings =
-                        keys.open(purpose, old)
-                                .orElseThrow(() ->
-                                        unreadable(
-                                                "the settings of channel " + channel.name(),
-                                                Optional.of(old.key())));
-                submit(
-                        new HealthCommand.SetChannel(
-                                channel.name(),
-                                Optional.of(old),
-                                Optional.of(channel.with(keys.seal(purpose, settings)))));
-                found++;
-            }
-        }
-        return found;
-    }
-
-    /** Returns 1 if the client secret of single sign-on had another key. */
-    private int rotateClientSecret(ControlState state, ClusterKeys keys, KeyId newest) {
-        Sealed old = state.access().clientSecret().orElse(null);
-        if (old == null || old.key().equals(newest)) {
-            return 0;
-        }
-        String purpose = state.access().sso().orElseThrow().secretPurpose();
-        byte[] secret =
-                keys.open(purpose, old)
-                        .orElseThrow(() -> unreadable("the client secret", Optional.of(old.key())));
-        submit(new AccessCommand.ResealClientSecret(old, keys.seal(purpose, secret)));
-        return 1;
+    /**
+     * @param what names the secret in an error
+     */
+    static byte[] open(ClusterKeys keys, String what, String purpose, Sealed secret) {
+        return keys.open(purpose, secret)
+                .orElseThrow(() -> unreadable(what, Optional.of(secret.key())));
     }
 
     private int rotateHosts(ControlState state, ClusterKeys keys, KeyId newest) {
@@ -415,7 +399,7 @@ public record KeyOperations(
         return submit(new HostCommand.SetNvmeKeys(host.name(), host.nvme(), sealed));
     }
 
-    static ControlException unreadable(String what, Optional<KeyId> key) {
+    private static ControlException unreadable(String what, Optional<KeyId> key) {
         return ControlException.conflict(
                 "key_missing",
                 what

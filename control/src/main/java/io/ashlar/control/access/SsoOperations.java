@@ -6,6 +6,7 @@ import com.nimbusds.openid.connect.sdk.Nonce;
 import io.ashlar.api.Schemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.WallClock;
+import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.control.core.ApiSecurity;
 import io.ashlar.control.core.Caller;
@@ -153,14 +154,9 @@ public final class SsoOperations {
     }
 
     private String open(SsoSettings settings, Sealed secret) {
+        ClusterKeys own = localKeys.get().keys();
         return new String(
-                localKeys
-                        .get()
-                        .keys()
-                        .open(settings.secretPurpose(), secret)
-                        .orElseThrow(() ->
-                                KeyOperations.unreadable(
-                                        "the client secret", Optional.of(secret.key()))),
+                KeyOperations.open(own, "the client secret", settings.secretPurpose(), secret),
                 StandardCharsets.US_ASCII);
     }
 
