@@ -23,8 +23,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,10 +41,9 @@ public record DigestOperations(ControlAccess control, NodeId self, LocalDevices 
         ChunkId last = null;
         for (ChunkDevice device : devicesOf(pg)) {
             List<ChunkId> chunks =
-                    await(done -> device.chunks(pg, from, limit, Runnable::run, done::complete));
+                    await(done -> device.chunks(pg, from, limit, Runnable::run, done));
             for (ChunkId chunk : chunks) {
-                long digest =
-                        await(done -> device.digest(pg, chunk, Runnable::run, done::complete));
+                long digest = await(done -> device.digest(pg, chunk, Runnable::run, done));
                 if (digest != 0) {
                     digests.add(
                             new Schemas.ChunkDigest(
@@ -55,7 +54,8 @@ public record DigestOperations(ControlAccess control, NodeId self, LocalDevices 
             }
             last = chunks.size() == limit ? chunks.getLast() : last;
         }
-        return new Schemas.Digests(self.value(), pg.toString(), digests, next(last));
+        return new Schemas.Digests(
+                self.value(), pg.toString(), digests, Objects.toString(last, null));
     }
 
     /** A member's own device, since another may have a copy while the replica moves. */
@@ -77,8 +77,7 @@ public record DigestOperations(ControlAccess control, NodeId self, LocalDevices 
         int stored = 0;
         for (int from = 0; from < end; from += piece) {
             BlockRange range = new BlockRange(chunk, from, Math.min(piece, end - from));
-            Inspection found =
-                    await(done -> device.inspect(pg, range, Runnable::run, done::complete));
+            Inspection found = await(done -> device.inspect(pg, range, Runnable::run, done));
             for (int i = 0; i < found.count(); i++) {
                 int checksum = found.checksums()[i];
                 boolean isZero = checksum == Crc32c.OF_ZERO_BLOCK || checksum == Blocks.ABSENT;
@@ -88,14 +87,8 @@ public record DigestOperations(ControlAccess control, NodeId self, LocalDevices 
         return stored;
     }
 
-    private static @Nullable String next(@Nullable ChunkId last) {
-        return last == null ? null : last.toString();
-    }
-
-    private static <T> T await(Consumer<CompletableFuture<T>> start) {
-        var done = new CompletableFuture<T>();
-        start.accept(done);
-        return Waits.result(Scheduler.SYSTEM, done, Duration.ofSeconds(TIMEOUT_SECONDS))
+    private static <T> T await(Consumer<Consumer<T>> start) {
+        return Waits.callback(Scheduler.SYSTEM, Duration.ofSeconds(TIMEOUT_SECONDS), start)
                 .orElseThrow(DigestOperations::slow);
     }
 

@@ -12,6 +12,7 @@ import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
 import io.ashlar.control.core.Lookup;
+import io.ashlar.control.core.Waits;
 import io.ashlar.metadata.cluster.Pool;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.SnapshotRecord;
@@ -30,9 +31,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -394,17 +393,11 @@ public record SnapshotContents(
         try {
             List<PgReply.Done> results = new ArrayList<>();
             for (var reply : asked.keySet()) {
-                results.add(
-                        done(control.env().clock().get(reply, endNanos - control.env().nanos())));
+                Duration left = Duration.ofNanos(endNanos - control.env().nanos());
+                Optional<PgReply> result = Waits.result(control.env().clock(), reply, left);
+                results.add(done(result.orElseThrow(SnapshotContents::slow)));
             }
             return results;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw slow();
-        } catch (TimeoutException _) {
-            throw slow();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
         } finally {
             asked.forEach((reply, request) -> {
                 if (!reply.isDone()) {

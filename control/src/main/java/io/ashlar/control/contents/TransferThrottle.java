@@ -37,7 +37,7 @@ public final class TransferThrottle {
             long begun = clock.nanos();
             T copied = piece.get();
             if (isHostIoQueued.getAsBoolean()) {
-                sleep(clock.nanos() - begun);
+                Waits.sleep(clock, clock.nanos() - begun); // the transfer is complete anyway
             }
             return copied;
         } finally {
@@ -54,9 +54,5 @@ public final class TransferThrottle {
             Thread.currentThread().interrupt();
             return false;
         }
-    }
-
-    private void sleep(long nanos) {
-        Waits.sleep(clock, nanos); // the transfer is complete anyway
     }
 }

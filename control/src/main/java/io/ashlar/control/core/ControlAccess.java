@@ -12,7 +12,6 @@ import io.ashlar.metadata.projects.ProjectCommand;
 import io.ashlar.metadata.state.ControlState;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -20,10 +19,10 @@ import java.util.function.UnaryOperator;
 
 /** Blocking access to the control state, for operations. */
 public final class ControlAccess {
-    private static final int TIMEOUT_SECONDS = 30;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** How long a status request waits for a leader before it uses the local view. */
-    private static final int STATUS_WAIT_SECONDS = 1;
+    private static final Duration STATUS_WAIT = Duration.ofSeconds(1);
 
     private static final ScopedValue<Boolean> WITHOUT_BARRIERS = ScopedValue.newInstance();
 
@@ -80,13 +79,10 @@ public final class ControlAccess {
 
     /** A linearizable read: the view includes every change acknowledged before this call. */
     public ControlState current() {
-        if (WITHOUT_BARRIERS.isBound()) {
-            return newest();
-        }
-        var done = new CompletableFuture<Long>();
-        client.readBarrier(Runnable::run, done::complete);
-        if (await(done, TIMEOUT_SECONDS, -1L) < 0) {
-            throw outOfTouch();
+        if (!WITHOUT_BARRIERS.isBound() && !passesReadBarrier(TIMEOUT)) {
+            throw ControlException.outOfTouch(
+                    "this node has no contact with a leader",
+                    "start the nodes that are down ('ashlar status' names them), or ask another node");
         }
         return newest();
     }
@@ -97,9 +93,7 @@ public final class ControlAccess {
      * state.
      */
     public ControlState newestKnown() {
-        var done = new CompletableFuture<Long>();
-        client.readBarrier(Runnable::run, done::complete);
-        await(done, STATUS_WAIT_SECONDS, -1L);
+        passesReadBarrier(STATUS_WAIT);
         return newest();
     }
 
@@ -116,10 +110,9 @@ public final class ControlAccess {
         }
         change.ifPresent(ChangeRequest::checkTime);
         checkLimits(command);
-        Command confined = conditions().apply(command);
-        Outcome outcome = outcomeOf(change.map(c -> c.with(confined)).orElse(confined));
+        Outcome outcome = outcomeOf(asStep().apply(command));
         if (isDelayed(outcome) && change.isPresent()) {
-            throw delay(change.get(), confined);
+            throw delay(change.get(), conditions().apply(command));
         }
         Outcome.Applied applied = applied(outcome);
         change.ifPresent(ChangeRequest::onStep);
@@ -143,12 +136,7 @@ public final class ControlAccess {
      * version 3 on. {@link #submit} calls it.
      */
     public void checkLimits(Command command) {
-        Command confined = conditions().apply(command);
-        Command step =
-                ChangeRequest.current()
-                        .filter(change -> !change.isDryRun())
-                        .map(change -> change.with(confined))
-                        .orElse(confined);
+        Command step = (ChangeRequest.isCurrentDryRun() ? conditions() : asStep()).apply(command);
         ControlStateMachine.refusalBeforeFinalize(unfiltered(), step)
                 .ifPresent(rejected -> {
                     throw ControlException.of(rejected);
@@ -207,9 +195,7 @@ public final class ControlAccess {
     }
 
     private Outcome outcomeOf(Command command) {
-        var done = new CompletableFuture<Outcome>();
-        client.submit(command, Runnable::run, done::complete);
-        return outcome(done);
+        return outcome(done -> client.submit(command, Runnable::run, done));
     }
 
     /**
@@ -220,32 +206,30 @@ public final class ControlAccess {
      *     the outcome
      */
     public Outcome.Applied submitted(BiConsumer<UnaryOperator<Command>, Consumer<Outcome>> start) {
-        Optional<ChangeRequest> change = ChangeRequest.current();
-        change.ifPresent(ChangeRequest::checkTime);
-        var done = new CompletableFuture<Outcome>();
-        UnaryOperator<Command> conditions = conditions();
-        start.accept(
-                command -> {
-                    Command confined = conditions.apply(command);
-                    return change.map(asked -> asked.with(confined)).orElse(confined);
-                },
-                done::complete);
-        Outcome.Applied applied = applied(outcome(done));
-        change.ifPresent(ChangeRequest::onStep);
+        ChangeRequest.checkTimeOfCurrent();
+        UnaryOperator<Command> asStep = asStep();
+        Outcome.Applied applied = submittedPlain(done -> start.accept(asStep, done));
+        ChangeRequest.current().ifPresent(ChangeRequest::onStep);
         return applied;
+    }
+
+    /** Adds the {@link #conditions}, and tags a command with the current request, if any. */
+    private static UnaryOperator<Command> asStep() {
+        UnaryOperator<Command> conditions = conditions();
+        ChangeRequest change = ChangeRequest.current().orElse(null);
+        return change == null ? conditions : command -> change.with(conditions.apply(command));
     }
 
     /** Like the method above, but not as a step of the current request. */
     public Outcome.Applied submittedPlain(Consumer<Consumer<Outcome>> start) {
-        var done = new CompletableFuture<Outcome>();
-        start.accept(done::complete);
-        return applied(outcome(done));
+        return applied(outcome(start));
     }
 
     /** Waits for the outcome. After a timeout the command may still be applied. */
-    private Outcome outcome(CompletableFuture<Outcome> future) {
+    private Outcome outcome(Consumer<Consumer<Outcome>> start) {
         Outcome outcome =
-                await(future, TIMEOUT_SECONDS, new Outcome.Unknown("it is still in progress"));
+                Waits.callback(environment.clock(), TIMEOUT, start)
+                        .orElse(new Outcome.Unknown("it is still in progress"));
         if (outcome instanceof Outcome.Unknown) {
             ChangeRequest.current().ifPresent(ChangeRequest::onUnknownOutcome);
         }
@@ -264,15 +248,9 @@ public final class ControlAccess {
         };
     }
 
-    /** Returns {@code otherwise} after a timeout or an interrupt. */
-    private <T> T await(CompletableFuture<T> future, int seconds, T otherwise) {
-        return Waits.result(environment.clock(), future, Duration.ofSeconds(seconds))
-                .orElse(otherwise);
-    }
-
-    private static ControlException outOfTouch() {
-        return ControlException.outOfTouch(
-                "this node has no contact with a leader",
-                "start the nodes that are down ('ashlar status' names them), or ask another node");
+    /** Returns whether the local view has caught up with the leader's in time. */
+    private boolean passesReadBarrier(Duration timeout) {
+        Consumer<Consumer<Long>> start = done -> client.readBarrier(Runnable::run, done::accept);
+        return Waits.callback(environment.clock(), timeout, start).orElse(-1L) >= 0;
     }
 }

@@ -2,6 +2,7 @@ package io.ashlar.control.mirrors;
 
 import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.Extent;
+import io.ashlar.backup.Futures;
 import io.ashlar.common.Scheduler;
 import io.ashlar.common.VolumeId;
 import io.ashlar.control.contents.Pacer;
@@ -178,12 +179,7 @@ final class PointReceiver implements AutoCloseable {
         } catch (TimeoutException _) {
             // It continues while the worker records the progress.
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof RuntimeException unchecked
-                    ? unchecked
-                    : new IllegalStateException(e.getCause());
+            throw Futures.causeOf(e);
         }
     }
 

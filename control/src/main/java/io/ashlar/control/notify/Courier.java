@@ -5,6 +5,7 @@ import io.ashlar.common.Scheduler;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.TrustedCas;
 import io.ashlar.common.net.Proxies;
+import io.ashlar.control.core.Waits;
 import io.ashlar.metadata.health.NotificationChannel;
 import java.io.IOException;
 import java.net.URI;
@@ -15,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
@@ -145,13 +144,7 @@ public final class Courier {
 
         /** Empty if it has not ended by then. */
         Optional<Receipt> await(Duration timeout) throws InterruptedException {
-            try {
-                return Optional.of(clock.get(receipt, timeout.toNanos()));
-            } catch (TimeoutException _) {
-                return Optional.empty();
-            } catch (ExecutionException e) {
-                throw new IllegalStateException(e.getCause());
-            }
+            return Waits.interruptibly(clock, receipt, timeout);
         }
 
         /** Cancels it if it is still running. The interrupt closes a virtual thread's socket. */

@@ -5,18 +5,18 @@ import io.ashlar.api.Schemas.QuorumReport;
 import io.ashlar.common.Reason;
 import io.ashlar.common.Scheduler;
 import io.ashlar.common.files.DurableFile;
+import io.ashlar.control.core.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +35,7 @@ final class LocalMemory {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalMemory.class);
     private static final int VERSION = 1;
-    private static final long WRITE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration WRITE_WAIT = Duration.ofSeconds(1);
     private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final JsonMapper JSON =
             JsonMapper.builder()
@@ -171,13 +171,8 @@ final class LocalMemory {
         var task = new FutureTask<Void>(() -> write(path, contents), null);
         writing = task;
         clock.platformThreads("notification-file").newThread(task).start();
-        try {
-            clock.get(task, WRITE_WAIT_NANOS);
-        } catch (TimeoutException _) {
-            // The write continues in the background.
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        }
+        // After the timeout, the write continues in the background.
+        Waits.interruptibly(clock, task, WRITE_WAIT);
     }
 
     private void write(Path path, Contents contents) {
