@@ -40,7 +40,8 @@ public final class MonitoringFeatures {
                         local.clock(),
                         local.moves(),
                         local.groupCounters(),
-                        peers);
+                        peers,
+                        Thread::sleep);
         slowest =
                 new SlowestOperations(
                         control,

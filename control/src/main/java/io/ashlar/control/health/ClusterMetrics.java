@@ -109,8 +109,7 @@ public final class ClusterMetrics {
         text.gauge(
                 "ashlar_pool_failures_survived",
                 "failure domains that an erasure-coded pool may still lose");
-        CodingChecks.failuresSurvived(survey)
-                .forEach((pool, count) -> text.sample(count, "pool", pool));
+        text.samples("pool", CodingChecks.failuresSurvived(survey), count -> count);
     }
 
     private void sumPerPool(String name, String help, ToLongFunction<VolumeRecord> value) {

@@ -2,6 +2,8 @@ package io.ashlar.control.health;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /** Writes metrics in Prometheus' text format, for series that come and go between scrapes. */
 final class PrometheusText {
@@ -15,6 +17,11 @@ final class PrometheusText {
 
     void counter(String newName, String help) {
         begin(newName, help, "counter");
+    }
+
+    /** A sample for each entry, with the entry's key as its label. */
+    <T> void samples(String label, Map<?, T> entries, ToLongFunction<T> value) {
+        entries.forEach((key, entry) -> sample(value.applyAsLong(entry), label, key));
     }
 
     private void begin(String newName, String help, String type) {

@@ -33,7 +33,14 @@ import org.jspecify.annotations.Nullable;
  * I/O statistics, as counted by volume owners. All nodes are sampled twice, and the response is the
  * difference.
  */
-public final class StatisticsOperations {
+public record StatisticsOperations(
+        ControlAccess control,
+        ProcessId process,
+        Clock clock,
+        VolumeMoves moves,
+        ReplicationCounters groupCounters,
+        Peers peers,
+        Pause pause) {
     private static final double NANOS_PER_MILLI = 1e6;
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -57,41 +64,6 @@ public final class StatisticsOperations {
             SortedMap<VolumeId, IoSample> total,
             SortedMap<VolumeId, IoSample> recent,
             SortedMap<VolumeId, StageSums> stages) {}
-
-    private final ControlAccess control;
-    private final ProcessId process;
-    private final Clock clock;
-    private final VolumeMoves moves;
-    private final ReplicationCounters groupCounters;
-    private final Peers peers;
-    private final Pause pause;
-
-    public StatisticsOperations(
-            ControlAccess control,
-            ProcessId process,
-            Clock clock,
-            VolumeMoves moves,
-            ReplicationCounters groupCounters,
-            Peers peers) {
-        this(control, process, clock, moves, groupCounters, peers, Thread::sleep);
-    }
-
-    public StatisticsOperations(
-            ControlAccess control,
-            ProcessId process,
-            Clock clock,
-            VolumeMoves moves,
-            ReplicationCounters groupCounters,
-            Peers peers,
-            Pause pause) {
-        this.control = control;
-        this.process = process;
-        this.clock = clock;
-        this.moves = moves;
-        this.groupCounters = groupCounters;
-        this.peers = peers;
-        this.pause = pause;
-    }
 
     /** Statistics of all volumes, and of each node as an owner. */
     public Schemas.Activity all(int seconds) {

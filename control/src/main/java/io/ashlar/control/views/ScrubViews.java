@@ -20,35 +20,11 @@ public final class ScrubViews {
 
     /** Summarizes this node's scrubs. */
     public static Schemas.NodeScrub of(List<ScrubStatus> scrubs, ControlState state) {
-        int running = 0;
-        int waiting = 0;
-        int lightDone = 0;
-        long lightSeconds = 0;
-        int deepDone = 0;
-        long deepSeconds = 0;
-        long chunks = 0;
-        long bytes = 0;
-        long damaged = 0;
-        long repaired = 0;
-        long inconsistent = 0;
         List<Schemas.Lost> lost = new ArrayList<>();
         SortedMap<String, Integer> problems = new TreeMap<>();
         SortedMap<String, Schemas.Scrubbed> scrubbed = new TreeMap<>();
         for (ScrubStatus scrub : scrubs) {
-            running += scrub.state() == ScrubStatus.State.RUNNING ? 1 : 0;
-            waiting += scrub.state() == ScrubStatus.State.WAITING ? 1 : 0;
-            lightDone += scrub.sinceLightNanos() >= 0 ? 1 : 0;
-            lightSeconds = Math.max(lightSeconds, scrub.sinceLightNanos() / NANOS_PER_SECOND);
-            deepDone += scrub.sinceDeepNanos() >= 0 ? 1 : 0;
-            deepSeconds = Math.max(deepSeconds, scrub.sinceDeepNanos() / NANOS_PER_SECOND);
-            chunks += scrub.chunksDone();
-            bytes += scrub.bytes();
-            damaged += scrub.damaged();
-            repaired += scrub.repaired();
-            inconsistent += scrub.inconsistent();
-            for (ScrubStatus.BlockLocation place : scrub.unrecoverable()) {
-                lost.add(lost(state, place));
-            }
+            scrub.unrecoverable().forEach(place -> lost.add(lost(state, place)));
             scrubbed.put(
                     scrub.pg().toString(),
                     new Schemas.Scrubbed(
@@ -57,22 +33,36 @@ public final class ScrubViews {
                 problems.merge(scrub.problem(), 1, Integer::sum);
             }
         }
+        var light =
+                scrubs.stream()
+                        .mapToLong(ScrubStatus::sinceLightNanos)
+                        .filter(n -> n >= 0)
+                        .summaryStatistics();
+        var deep =
+                scrubs.stream()
+                        .mapToLong(ScrubStatus::sinceDeepNanos)
+                        .filter(n -> n >= 0)
+                        .summaryStatistics();
         return new Schemas.NodeScrub(
                 scrubs.size(),
-                running,
-                waiting,
-                lightDone,
-                lightDone == 0 ? null : lightSeconds,
-                deepDone,
-                deepDone == 0 ? null : deepSeconds,
-                chunks,
-                bytes,
-                damaged,
-                repaired,
-                inconsistent,
+                count(scrubs, ScrubStatus.State.RUNNING),
+                count(scrubs, ScrubStatus.State.WAITING),
+                (int) light.getCount(),
+                seconds(light.getMax()),
+                (int) deep.getCount(),
+                seconds(deep.getMax()),
+                scrubs.stream().mapToLong(ScrubStatus::chunksDone).sum(),
+                scrubs.stream().mapToLong(ScrubStatus::bytes).sum(),
+                scrubs.stream().mapToLong(ScrubStatus::damaged).sum(),
+                scrubs.stream().mapToLong(ScrubStatus::repaired).sum(),
+                scrubs.stream().mapToLong(ScrubStatus::inconsistent).sum(),
                 lost,
                 problems,
                 scrubbed);
+    }
+
+    private static int count(List<ScrubStatus> scrubs, ScrubStatus.State state) {
+        return (int) scrubs.stream().filter(scrub -> scrub.state() == state).count();
     }
 
     private static @Nullable Long seconds(long nanos) {
