@@ -21,7 +21,13 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the slices and index pages of one volume that its previous backup cannot supply. */
-final class VolumeCopier {
+record VolumeCopier(
+        Series series,
+        SnapshotSource source,
+        PackWriter packs,
+        ExecutorService executor,
+        Avoided avoided,
+        Listener listener) {
     private static final int SLICE_BYTES = IndexPage.SLICE_BYTES;
     private static final int SLICES_PER_READ = SnapshotSource.READ_BYTES_MAX / SLICE_BYTES;
     private static final int READS_MAX = 8;
@@ -48,28 +54,6 @@ final class VolumeCopier {
 
     /** Consecutive slices from {@code first} on; null for zeros, and for unreadable ones. */
     private record Piece(long first, @Nullable Content[] slices, BitSet unreadable) {}
-
-    private final Series series;
-    private final SnapshotSource source;
-    private final PackWriter packs;
-    private final ExecutorService executor;
-    private final Avoided avoided;
-    private final Listener listener;
-
-    VolumeCopier(
-            Series series,
-            SnapshotSource source,
-            PackWriter packs,
-            ExecutorService executor,
-            Avoided avoided,
-            Listener listener) {
-        this.series = series;
-        this.source = source;
-        this.packs = packs;
-        this.executor = executor;
-        this.avoided = avoided;
-        this.listener = listener;
-    }
 
     /**
      * Adds the pages from {@code firstPage} on to {@code pages}.

@@ -2,6 +2,7 @@ package io.ashlar.control;
 
 import io.ashlar.control.access.KeyOperations;
 import io.ashlar.control.backups.BackupOperations;
+import io.ashlar.control.backups.Cleanups;
 import io.ashlar.control.backups.PolicyOperations;
 import io.ashlar.control.backups.Repositories;
 import io.ashlar.control.backups.RepositoryOperations;
@@ -30,7 +31,7 @@ public final class BackupFeatures {
             JobStamps stamps) {
 
         repositories = new RepositoryOperations(control, local.id(), peers, keys, access);
-        backups = new BackupOperations(control, access);
+        backups = new BackupOperations(control, access, new Cleanups(control, access));
         policies = new PolicyOperations(control);
         restores = new RestoreOperations(control, volumes, stamps, access);
         protection = new ProtectionOperations(control);

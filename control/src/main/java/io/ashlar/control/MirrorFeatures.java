@@ -40,7 +40,7 @@ public final class MirrorFeatures {
                         new ImportWrites(local.importWriter(), control.env().clock()),
                         throttle);
         pairing = new PairingOperations(control, keys, connector, security);
-        mirrors = new MirrorOperations(mirrorServices);
-        mirrorPeers = new PeerOperations(mirrorServices);
+        mirrors = new MirrorOperations(control, mirrorServices);
+        mirrorPeers = new PeerOperations(control, mirrorServices);
     }
 }

@@ -2,6 +2,7 @@ package io.ashlar.control;
 
 import io.ashlar.control.access.KeyOperations;
 import io.ashlar.control.cluster.ClusterOperations;
+import io.ashlar.control.contents.ImportWrites;
 import io.ashlar.control.contents.SnapshotContents;
 import io.ashlar.control.contents.TransferThrottle;
 import io.ashlar.control.core.Barriers;
@@ -62,9 +63,8 @@ public final class StorageFeatures {
         snapshots = new SnapshotOperations(control, barriers);
         clones = new CloneOperations(control, volumes, barriers);
         schedules = new ScheduleOperations(control);
-        imports =
-                new ImportOperations(
-                        control, local.importWriter(), volumes, barriers, contents, throttle);
+        var writes = new ImportWrites(local.importWriter(), control.env().clock());
+        imports = new ImportOperations(control, writes, volumes, barriers, contents, throttle);
         var mapper = new Mapper(control, unmapping, volumes);
         hosts = new HostOperations(control, unmapping, mapper);
         hostSecrets = new HostSecretOperations(control, keys, hosts);

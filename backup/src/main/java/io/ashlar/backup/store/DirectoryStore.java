@@ -27,7 +27,7 @@ import java.util.function.LongConsumer;
  * Objects as files, typically on a network file system. The nodes' user ids may differ, so new
  * files and directories get the root's group and permissions, whatever the umask.
  */
-final class DirectoryStore implements ObjectStore {
+record DirectoryStore(Path root, LongConsumer pace) implements ObjectStore {
     /** Follows the name of a file that is being written. */
     private static final String DRAFT = ".draft-";
 
@@ -37,14 +37,6 @@ final class DirectoryStore implements ObjectStore {
 
     /** With setgid, and without the sticky bit, which would keep other nodes from pruning. */
     private static final int DIRECTORY_MODE_BITS = 02777;
-
-    private final Path root;
-    private final LongConsumer pace;
-
-    DirectoryStore(Path root, LongConsumer pace) {
-        this.root = root;
-        this.pace = pace;
-    }
 
     @Override
     public boolean put(String name, byte[] data, int length) {

@@ -14,7 +14,7 @@ import io.ashlar.security.Secrets;
 import java.util.Optional;
 
 /** Authenticates requests to a secure node, by token or by node certificate. */
-public final class Authenticator {
+public record Authenticator(ApiSecurity security, ControlAccess control, JoinTokens joinTokens) {
     private static final String BEARER = "Bearer ";
     private static final String GET_A_TOKEN =
             "run 'ashlar login' with a valid token, or add --local as root on a node";
@@ -47,16 +47,6 @@ public final class Authenticator {
         public String toString() {
             return "a request from " + address;
         }
-    }
-
-    private final ApiSecurity security;
-    private final ControlAccess control;
-    private final JoinTokens joinTokens;
-
-    public Authenticator(ApiSecurity security, ControlAccess control, JoinTokens joinTokens) {
-        this.security = security;
-        this.control = control;
-        this.joinTokens = joinTokens;
     }
 
     /** Throws a {@link ControlException} if authentication fails. */

@@ -21,16 +21,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Requests that list, delete and prune the backups in a repository. */
-public final class BackupOperations {
-    private final ControlAccess control;
-    private final Repositories repositories;
-    private final Cleanups cleanups;
-
-    public BackupOperations(ControlAccess control, Repositories repositories) {
-        this.control = control;
-        this.repositories = repositories;
-        this.cleanups = new Cleanups(control, repositories);
-    }
+public record BackupOperations(
+        ControlAccess control, Repositories repositories, Cleanups cleanups) {
 
     public Schemas.BackupCleanup deleteBackup(String repository, String id, boolean isForced) {
         checkIsUnlocked();

@@ -25,16 +25,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** Creates mirrors and changes their settings, after checks on both clusters. */
-final class MirrorDefinitions {
+record MirrorDefinitions(ControlAccess control, MirrorServices services) {
     static final Mirror.Settings DEFAULTS = new Mirror.Settings(60, 0, false);
-
-    private final MirrorServices services;
-    private final ControlAccess control;
-
-    MirrorDefinitions(MirrorServices services) {
-        this.services = services;
-        this.control = services.control();
-    }
 
     void create(ControlState state, String name, Schemas.SetMirror request) {
         if (request.volumes() == null || request.volumes().isEmpty()) {

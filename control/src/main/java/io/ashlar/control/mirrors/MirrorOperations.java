@@ -15,16 +15,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Operators' requests about mirrors. */
-public final class MirrorOperations {
-    private final MirrorServices services;
-    private final ControlAccess control;
-    private final MirrorDefinitions definitions;
-
-    public MirrorOperations(MirrorServices services) {
-        this.services = services;
-        this.control = services.control();
-        this.definitions = new MirrorDefinitions(services);
-    }
+public record MirrorOperations(ControlAccess control, MirrorServices services) {
 
     public List<Schemas.MirrorStatus> list() {
         return MirrorViews.all(control.current(), control.env().millis());
@@ -104,6 +95,7 @@ public final class MirrorOperations {
     public Schemas.MirrorStatus set(String name, Schemas.SetMirror request) {
         ControlState state = control.current();
         Mirror mirror = state.mirrors().all().get(name);
+        var definitions = new MirrorDefinitions(control, services);
         if (mirror == null) {
             definitions.create(state, name, request);
         } else {

@@ -24,16 +24,8 @@ import java.util.concurrent.TimeUnit;
  * What a paired cluster may do here: offer a mirror, and read the state and points of its own
  * mirrors.
  */
-public final class PeerOperations {
+public record PeerOperations(ControlAccess control, MirrorServices services) {
     private static final long DIGEST_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    private final MirrorServices services;
-    private final ControlAccess control;
-
-    public PeerOperations(MirrorServices services) {
-        this.services = services;
-        this.control = services.control();
-    }
 
     public Schemas.PeerReport report(Caller.OfPeer caller, UUID id) {
         ControlState state = control.current();

@@ -13,7 +13,6 @@ import io.ashlar.control.core.Barriers;
 import io.ashlar.control.core.ChangeRequest;
 import io.ashlar.control.core.ControlAccess;
 import io.ashlar.control.core.ControlException;
-import io.ashlar.control.core.ImportWriter;
 import io.ashlar.control.core.Lookup;
 import io.ashlar.control.volumes.VolumeOperations;
 import io.ashlar.metadata.state.ControlState;
@@ -32,7 +31,13 @@ import org.jspecify.annotations.Nullable;
  * Creates or updates volumes from export streams. Data is written to a layer that stays invisible
  * until the import finishes. The client verifies the stream.
  */
-public final class ImportOperations {
+public record ImportOperations(
+        ControlAccess control,
+        ImportWrites writes,
+        VolumeOperations volumes,
+        Barriers barriers,
+        SnapshotContents contents,
+        TransferThrottle throttle) {
     /** How long one request compares the volume with the base; the client then repeats it. */
     private static final Duration COMPARE_MAX = Duration.ofSeconds(15);
 
@@ -43,28 +48,6 @@ public final class ImportOperations {
             return new Schemas.Import(
                     volume.name(), running.stream(), running.isChecked(), running.position());
         }
-    }
-
-    private final ControlAccess control;
-    private final ImportWrites writes;
-    private final VolumeOperations volumes;
-    private final Barriers barriers;
-    private final SnapshotContents contents;
-    private final TransferThrottle throttle;
-
-    public ImportOperations(
-            ControlAccess control,
-            ImportWriter writer,
-            VolumeOperations volumes,
-            Barriers barriers,
-            SnapshotContents contents,
-            TransferThrottle throttle) {
-        this.control = control;
-        this.writes = new ImportWrites(writer, control.env().clock());
-        this.volumes = volumes;
-        this.barriers = barriers;
-        this.contents = contents;
-        this.throttle = throttle;
     }
 
     // ---- begin

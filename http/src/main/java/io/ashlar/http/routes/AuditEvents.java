@@ -18,16 +18,8 @@ import org.slf4j.LoggerFactory;
  * Audits requests that submit no command and must work without a leader, and so bypass {@link
  * Changes}. An event always goes to this node's log, and with a leader to the audit log.
  */
-public final class AuditEvents {
+public record AuditEvents(ControlAccess control, ChangeRequests requests) {
     private static final Logger LOG = LoggerFactory.getLogger("io.ashlar.audit");
-
-    private final ControlAccess control;
-    private final ChangeRequests requests;
-
-    AuditEvents(ControlAccess control, ChangeRequests requests) {
-        this.control = control;
-        this.requests = requests;
-    }
 
     /**
      * Returns whether the audit log has the entry.
