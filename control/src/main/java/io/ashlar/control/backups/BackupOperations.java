@@ -15,7 +15,6 @@ import io.ashlar.metadata.state.ControlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -57,15 +56,11 @@ public record BackupOperations(
         ControlState state = control.current();
         List<SeriesContents> all = read(state, name);
         List<Backup> backups = Catalog.backups(all);
-        if (backups.isEmpty()) {
-            // An empty list would wrongly imply that there are no backups.
-            all.stream()
-                    .map(SeriesContents::problem)
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .ifPresent(problem -> {
-                        throw problem;
-                    });
+        // An empty list would wrongly imply that there are no backups.
+        for (SeriesContents series : all) {
+            if (backups.isEmpty() && series.problem() != null) {
+                throw series.problem();
+            }
         }
         Map<UUID, BackupStatus> own = statuses(state, name);
         return backups.stream().map(backup -> view(backup, own)).toList();

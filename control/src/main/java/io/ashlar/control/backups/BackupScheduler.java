@@ -119,13 +119,7 @@ public final class BackupScheduler {
         if (status.dueMillis() > now + AHEAD_MILLIS) {
             set(policy, next -> next.dueMillis(now));
         } else if (status.running().filter(run -> !isReadable(state, run)).isPresent()) {
-            set(
-                    policy,
-                    next -> {
-                        next.task(Optional.empty());
-                        next.running(Optional.empty());
-                        next.isRequested(true);
-                    });
+            set(policy, PolicyStatuses::abandonRun);
         } else if (isDue && yieldsToBackup(task) && !policy.availableVolumes(state).isEmpty()) {
             if (status.error().isEmpty() || hasWaited(policy, 0)) {
                 WorkerChoice.of(state, policy, isReachable)
@@ -192,34 +186,26 @@ public final class BackupScheduler {
 
     private void assign(
             ControlState state, BackupPolicy policy, BackupTask.Kind kind, int failures) {
+        ProcessId worker = WorkerChoice.of(state, policy, isReachable).orElse(null);
+        if (worker == null) {
+            return;
+        }
         long done = policy.status().task().map(BackupTask::doneBytes).orElse(0L);
         long total = policy.status().task().map(BackupTask::totalBytes).orElse(0L);
-        WorkerChoice.of(state, policy, isReachable)
-                .ifPresent(worker ->
-                        set(
-                                policy,
-                                next -> {
-                                    next.task(
-                                            Optional.of(
-                                                    new BackupTask(
-                                                            policy.revision(),
-                                                            kind,
-                                                            worker,
-                                                            failures,
-                                                            false,
-                                                            done,
-                                                            total)));
-                                    next.verification(
-                                            kind == BackupTask.Kind.VERIFY
-                                                    ? next.verification().opened()
-                                                    : next.verification());
-                                }));
+        var task = new BackupTask(policy.revision(), kind, worker, failures, false, done, total);
+        BackupStatus.Verification former = policy.status().verification();
+        var verification = kind == BackupTask.Kind.VERIFY ? former.opened() : former;
+        set(policy, next -> next.task(Optional.of(task)).verification(verification));
     }
 
     private void begin(ControlState state, BackupPolicy policy, ProcessId worker, long now) {
         List<VolumeId> volumes = policy.availableVolumes(state);
         long run = policy.status().nextRun();
         long bytes = volumes.stream().mapToLong(id -> state.volume(id).bytes()).sum();
+        var task =
+                new BackupTask(
+                        policy.revision(), BackupTask.Kind.BACKUP, worker, 0, false, 0, bytes);
+        var running = new BackupRun(run, now, Collections.emptySortedMap(), "", 0, 0);
         var change =
                 change(
                         policy,
@@ -227,25 +213,8 @@ public final class BackupScheduler {
                             next.nextRun(run + 1);
                             next.dueMillis(now);
                             next.isRequested(false);
-                            next.task(
-                                    Optional.of(
-                                            new BackupTask(
-                                                    policy.revision(),
-                                                    BackupTask.Kind.BACKUP,
-                                                    worker,
-                                                    0,
-                                                    false,
-                                                    0,
-                                                    bytes)));
-                            next.running(
-                                    Optional.of(
-                                            new BackupRun(
-                                                    run,
-                                                    now,
-                                                    Collections.emptySortedMap(),
-                                                    "",
-                                                    0,
-                                                    0)));
+                            next.task(Optional.of(task));
+                            next.running(Optional.of(running));
                         });
         String name = SNAPSHOT_PREFIX + Backup.id(policy.status().series(), run);
         Function<SortedMap<VolumeId, Long>, Command> command =
@@ -260,12 +229,8 @@ public final class BackupScheduler {
                 instanceof Outcome.Rejected(_, var reason, var message)) {
             String error = "the snapshots cannot be taken: " + message;
             if (reason != Outcome.Reason.STALE && !error.equals(policy.status().error())) {
-                set(
-                        policy,
-                        next -> {
-                            next.error(error);
-                            next.nextRun(reason == Outcome.Reason.EXISTS ? run + 1 : run);
-                        });
+                long nextRun = reason == Outcome.Reason.EXISTS ? run + 1 : run;
+                set(policy, next -> next.error(error).nextRun(nextRun));
             }
             return;
         }

@@ -92,10 +92,7 @@ final class BackupWorker implements Runnable {
     private void fail(String problem) {
         assignment.policy();
         LOG.warn("backup policy {} will be retried: {}", assignment.name(), problem);
-        assignment.update(next -> {
-            next.task(next.task().map(BackupTask::failed));
-            next.error(problem);
-        });
+        assignment.update(next -> next.task(next.task().map(BackupTask::failed)).error(problem));
     }
 
     private void attempt() {
@@ -156,11 +153,9 @@ final class BackupWorker implements Runnable {
         if (isVerifying && !assignment.hasLedger()) {
             // A new series would forget the loss, so that is left to the next backup.
             assignment.update(next -> {
-                end(next);
+                PolicyStatuses.endTask(next);
                 next.damagedRuns(Findings.bounded(lost));
-                next.verification(
-                        new BackupStatus.Verification(
-                                false, "", context.env().wallClock().millis()));
+                next.verification(new BackupStatus.Verification(false, "", context.env().millis()));
             });
         } else {
             beginSeries(lost, !isVerifying && status.verification().isOpen());
@@ -171,8 +166,7 @@ final class BackupWorker implements Runnable {
         ByteBuffer random = ByteBuffer.wrap(context.env().nonces().next(2 * Long.BYTES));
         BackupStatus begun =
                 BackupStatus.begin(
-                        new UUID(random.getLong(), random.getLong()),
-                        context.env().wallClock().millis());
+                        new UUID(random.getLong(), random.getLong()), context.env().millis());
         assignment.replace(former -> {
             SortedSet<String> lost = new TreeSet<>(former.ledger().lostBackups());
             lostRuns.forEach(run -> lost.add(Backup.id(former.series(), run)));
@@ -197,7 +191,7 @@ final class BackupWorker implements Runnable {
         Pruner pruner = new Pruner(series);
         try {
             if (isStuck && newest != null) {
-                long now = context.env().wallClock().millis();
+                long now = context.env().millis();
                 Set<Long> expired =
                         series.pins().unpinned(Retention.expired(newest.manifest(), now), now);
                 expired.removeAll(Cleanup.restoredRuns(assignment.metadata().state(), series.id()));
@@ -213,11 +207,7 @@ final class BackupWorker implements Runnable {
             LOG.info("backup policy {} frees no space: {}", assignment.name(), e.getMessage());
             return true;
         }
-        assignment.update(next -> {
-            next.task(Optional.empty());
-            next.running(Optional.empty());
-            next.isRequested(true);
-        });
+        assignment.update(PolicyStatuses::abandonRun);
         return false;
     }
 
@@ -276,7 +266,7 @@ final class BackupWorker implements Runnable {
     private SortedSet<Long> extraMillis(BackupPolicy policy, BackupRun done) {
         ControlState state = assignment.metadata().state();
         LockSettings lock = state.locks().settings();
-        long now = context.env().wallClock().millis();
+        long now = context.env().millis();
         SortedSet<Long> extra = policy.status().ledger().extraWithin(lock.delaySeconds(), now);
         if (lock.isClusterLocked()
                 && state.versions().active() >= 4
@@ -312,12 +302,7 @@ final class BackupWorker implements Runnable {
         public void onProgress(BackupWriter.Progress now) {
             progress = now;
             if (isReportDue()) {
-                assignment.update(next -> {
-                    next.task(
-                            next.task()
-                                    .map(task -> task.advanced(now.position(), task.totalBytes())));
-                    next.running(Optional.of(run(checkpoint)));
-                });
+                assignment.update(this::advance);
             }
         }
 
@@ -325,14 +310,16 @@ final class BackupWorker implements Runnable {
         public void onCheckpoint(ObjectId object) {
             checkpoint = object.toString();
             assignment.update(next -> {
-                next.task(
-                        next.task()
-                                .map(task ->
-                                        task.advanced(progress.position(), task.totalBytes())
-                                                .withoutFailures()));
-                next.running(Optional.of(run(checkpoint)));
+                advance(next);
+                PolicyStatuses.changeTask(next, BackupTask::withoutFailures);
                 next.error("");
             });
+        }
+
+        private void advance(BackupStatusBuilder next) {
+            long done = progress.position();
+            PolicyStatuses.changeTask(next, task -> task.advanced(done, task.totalBytes()));
+            next.running(Optional.of(run(checkpoint)));
         }
     }
 
@@ -365,7 +352,7 @@ final class BackupWorker implements Runnable {
             assignment.update(findings); // It may be another series that keeps failing.
             throw e;
         }
-        assignment.update(findings.andThen(BackupWorker::end));
+        assignment.update(findings.andThen(PolicyStatuses::endTask));
     }
 
     /** Null if the credentials may not delete, which is deliberate and not a failure. */
@@ -379,10 +366,5 @@ final class BackupWorker implements Runnable {
             LOG.info("backup policy {} is not pruned: {}", assignment.name(), e.getMessage());
             return null;
         }
-    }
-
-    private static void end(BackupStatusBuilder next) {
-        next.task(Optional.empty());
-        next.error("");
     }
 }

@@ -9,6 +9,7 @@ import io.ashlar.control.tasks.TaskRunner;
 import io.ashlar.control.tasks.TaskSet;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupTask;
 import io.ashlar.metadata.state.ControlState;
 import java.util.HashSet;
 import java.util.Set;
@@ -34,32 +35,25 @@ public final class BackupWorkers implements AutoCloseable {
         this.metadata = metadata;
         this.scheduler = env.clock();
         WorkerContext context = WorkerContext.of(repositories, contents, env);
-        workers =
-                new TaskSet<>(
-                        tasks,
-                        each ->
-                                Task.once(
-                                                "backup policy " + each.name(),
-                                                () -> new BackupWorker(each, context).run())
-                                        .withoutTimeLimit()
-                                        .onPlatformThread());
+        workers = new TaskSet<>(tasks, each -> task(each, context));
+    }
+
+    private static Task task(Assignment assignment, WorkerContext context) {
+        Task.Work attempt = () -> new BackupWorker(assignment, context).run();
+        return Task.once("backup policy " + assignment.name(), attempt)
+                .withoutTimeLimit()
+                .onPlatformThread();
     }
 
     /** Does not block. */
     public void onState(ControlState state) {
         Set<Assignment> assigned = new HashSet<>();
         for (BackupPolicy policy : state.backups().policies().values()) {
-            policy.status()
-                    .task()
-                    .filter(task -> task.worker().equals(self) && !task.isFailed())
-                    .ifPresent(task ->
-                            assigned.add(
-                                    new Assignment(
-                                            metadata,
-                                            scheduler,
-                                            policy.name(),
-                                            task.id(),
-                                            task.kind())));
+            BackupTask task = policy.status().task().orElse(null);
+            if (task != null && task.worker().equals(self) && !task.isFailed()) {
+                assigned.add(
+                        new Assignment(metadata, scheduler, policy.name(), task.id(), task.kind()));
+            }
         }
         workers.assign(assigned);
     }

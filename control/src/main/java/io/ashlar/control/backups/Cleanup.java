@@ -17,6 +17,7 @@ import io.ashlar.control.core.ControlException;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRun;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupStatusBuilder;
 import io.ashlar.metadata.backups.ExternalBase;
 import io.ashlar.metadata.model.Names;
 import io.ashlar.metadata.state.ControlState;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** One request of an operator to free space in a repository. Not thread-safe. */
@@ -98,29 +100,20 @@ public final class Cleanup {
     private void prune(Series series) {
         ControlState state = control.current();
         Optional<Committed> newest = series.history().newest();
+        Optional<String> newestId = newest.map(each -> each.id().toString());
         // A policy's retention is not applied unless it knows the series' newest backup.
         Optional<BackupPolicy> writer =
                 writer(state, series.id())
-                        .filter(policy ->
-                                policy.status()
-                                        .last()
-                                        .map(BackupRun::object)
-                                        .equals(newest.map(each -> each.id().toString())));
+                        .filter(own -> own.status().last().map(BackupRun::object).equals(newestId));
         if (newest.isPresent()) {
             Manifest manifest = newest.get().manifest();
             SeriesContents contents = SeriesContents.of(series);
-            Set<Long> dropped =
-                    series.pins()
-                            .unpinned(
-                                    writer.isPresent() && state.versions().active() >= 3
-                                            ? retention(state, writer.get())
-                                                    .surplus(manifest, contents, nowMillis)
-                                            : Retention.expired(
-                                                    manifest,
-                                                    writer.isPresent()
-                                                            ? Long.MAX_VALUE
-                                                            : nowMillis),
-                                    nowMillis);
+            Set<Long> surplus =
+                    writer.isPresent() && state.versions().active() >= 3
+                            ? retention(state, writer.get()).surplus(manifest, contents, nowMillis)
+                            : Retention.expired(
+                                    manifest, writer.isPresent() ? Long.MAX_VALUE : nowMillis);
+            Set<Long> dropped = series.pins().unpinned(surplus, nowMillis);
             dropped.removeAll(restoredRuns(state, series.id()));
             dropped.remove(manifest.run());
             drop(series, newest.get(), dropped);
@@ -144,32 +137,25 @@ public final class Cleanup {
         Pruner pruner = new Pruner(series);
         Inventory inventory = pruner.prune(newest, runs);
         freedBytes += pruner.freedBytes();
+        Consumer<BackupStatusBuilder> forget =
+                next -> {
+                    if (next.series().equals(series.id())) {
+                        BackupStatus.Ledger ledger = next.ledger();
+                        next.damagedRuns(minus(next.damagedRuns(), runs));
+                        next.ledger(
+                                ledger.withRuns(
+                                        minus(ledger.retainedRuns(), runs),
+                                        ledger.isDeletionDenied()));
+                        next.repositoryBytes(inventory.bytes());
+                    }
+                };
         writer(control.current(), series.id())
-                .ifPresent(policy ->
-                        PolicyStatuses.update(
-                                control,
-                                policy.name(),
-                                status ->
-                                        status.series().equals(series.id())
-                                                ? without(status, runs, inventory)
-                                                : status));
+                .ifPresent(policy -> PolicyStatuses.update(control, policy.name(), forget));
     }
 
-    private static BackupStatus without(BackupStatus status, Set<Long> runs, Inventory left) {
-        return status.with(next -> {
-            next.damagedRuns(minus(next.damagedRuns(), runs::contains));
-            next.ledger(
-                    next.ledger()
-                            .withRuns(
-                                    minus(next.ledger().retainedRuns(), runs::contains),
-                                    next.ledger().isDeletionDenied()));
-            next.repositoryBytes(left.bytes());
-        });
-    }
-
-    private static <T> SortedSet<T> minus(SortedSet<T> all, Predicate<T> isRemoved) {
-        SortedSet<T> rest = new TreeSet<>(all);
-        rest.removeIf(isRemoved);
+    private static SortedSet<Long> minus(SortedSet<Long> all, Set<Long> removed) {
+        SortedSet<Long> rest = new TreeSet<>(all);
+        rest.removeAll(removed);
         return rest;
     }
 
@@ -184,12 +170,12 @@ public final class Cleanup {
                     "deleting a single backup needs format version 3",
                     "upgrade all nodes, then run 'ashlar upgrade finalize'");
         }
-        Backup.Id id =
-                Backup.Id.parse(name)
-                        .orElseThrow(() ->
-                                ControlException.invalid(
-                                        Names.quoted(name) + " is not the id of a backup",
-                                        "give one that 'ashlar backup list' shows, or delete a whole series with --series"));
+        Backup.Id id = Backup.Id.parse(name).orElse(null);
+        if (id == null) {
+            throw ControlException.invalid(
+                    Names.quoted(name) + " is not the id of a backup",
+                    "give one that 'ashlar backup list' shows, or delete a whole series with --series");
+        }
         Optional<Series> series = find(id.series());
         boolean isFound =
                 series.isPresent() && deleteBackup(state, series.get(), id.run(), isForced);
@@ -265,12 +251,10 @@ public final class Cleanup {
 
     private void deleteSeries(ControlState state, Series series, boolean isForced) {
         String what = "series " + Backup.id(series.id());
-        writer(state, series.id())
-                .ifPresent(policy -> {
-                    throw inUse(
-                            "policy " + policy.name() + " writes " + what,
-                            "delete the policy first");
-                });
+        BackupPolicy writer = writer(state, series.id()).orElse(null);
+        if (writer != null) {
+            throw inUse("policy " + writer.name() + " writes " + what, "delete the policy first");
+        }
         checkIsUnused(
                 what,
                 !restoredRuns(state, series.id()).isEmpty(),
@@ -321,15 +305,7 @@ public final class Cleanup {
                     PolicyStatuses.update(
                             control,
                             policy.name(),
-                            status ->
-                                    status.with(next ->
-                                            next.ledger(
-                                                    next.ledger()
-                                                            .withLost(
-                                                                    minus(
-                                                                            next.ledger()
-                                                                                    .lostBackups(),
-                                                                            isMeant)))));
+                            next -> PolicyStatuses.changeLost(next, ids -> ids.removeIf(isMeant)));
                 }
             }
         }

@@ -119,12 +119,7 @@ public final class Cleanups {
         for (BackupPolicy policy : control.current().backups().policies().values()) {
             if (policy.settings().repository().equals(repository)
                     && policy.status().task().filter(BackupTask::isFailed).isPresent()) {
-                PolicyStatuses.update(
-                        control,
-                        policy.name(),
-                        status ->
-                                status.with(next ->
-                                        next.task(next.task().map(BackupTask::withoutFailures))));
+                PolicyStatuses.update(control, policy.name(), PolicyStatuses::retryAtOnce);
             }
         }
     }

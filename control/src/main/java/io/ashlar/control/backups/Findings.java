@@ -1,6 +1,7 @@
 package io.ashlar.control.backups;
 
 import io.ashlar.backup.Backup;
+import io.ashlar.backup.Committed;
 import io.ashlar.backup.Inventory;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.Series;
@@ -61,13 +62,11 @@ final class Findings {
     /** The given runs that cannot be restored and were not deliberately deleted. */
     static SortedSet<Long> lostRuns(Series series, Set<Long> runs) {
         SortedSet<Long> lost = new TreeSet<>(runs);
-        series.history()
-                .newest()
-                .ifPresent(newest -> {
-                    Inventory inventory = Inventory.of(series, newest.manifest()).checked(Set.of());
-                    lost.removeIf(
-                            run -> run <= newest.run() && !inventory.damagedRuns().contains(run));
-                });
+        Committed newest = series.history().newest().orElse(null);
+        if (newest != null) {
+            Inventory inventory = Inventory.of(series, newest.manifest()).checked(Set.of());
+            lost.removeIf(run -> run <= newest.run() && !inventory.damagedRuns().contains(run));
+        }
         return lost;
     }
 

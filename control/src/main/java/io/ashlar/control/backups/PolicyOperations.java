@@ -9,6 +9,7 @@ import io.ashlar.control.core.Lookup;
 import io.ashlar.control.core.Timestamps;
 import io.ashlar.metadata.backups.BackupCommand;
 import io.ashlar.metadata.backups.BackupPolicy;
+import io.ashlar.metadata.backups.BackupRun;
 import io.ashlar.metadata.backups.BackupSelection;
 import io.ashlar.metadata.backups.BackupStatus;
 import io.ashlar.metadata.backups.BackupStatusBuilder;
@@ -19,6 +20,7 @@ import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -72,11 +74,7 @@ public record PolicyOperations(ControlAccess control) {
                         name, volumes, settings, control.env().newId(), control.env().millis()));
         if (Boolean.TRUE.equals(request.forgetLost())) {
             PolicyStatuses.update(
-                    control,
-                    name,
-                    status ->
-                            status.with(
-                                    next -> next.ledger(next.ledger().withLost(new TreeSet<>()))));
+                    control, name, next -> PolicyStatuses.changeLost(next, Set::clear));
         }
         return show(name);
     }
@@ -145,12 +143,7 @@ public record PolicyOperations(ControlAccess control) {
         PolicyStatuses.update(
                 control,
                 name,
-                status ->
-                        status.with(
-                                change.andThen(next -> {
-                                    next.task(next.task().map(BackupTask::withoutFailures));
-                                    next.error("");
-                                })));
+                change.andThen(PolicyStatuses::retryAtOnce).andThen(next -> next.error("")));
         return show(name);
     }
 
@@ -161,6 +154,7 @@ public record PolicyOperations(ControlAccess control) {
         BackupSelection selection = settings.selection();
         BackupStatus.Ledger ledger = status.ledger();
         long verified = status.verification().doneMillis();
+        long period = settings.everySeconds() * 1000;
         return new Schemas.BackupPolicy(
                 policy.name(),
                 settings.repository(),
@@ -176,28 +170,9 @@ public record PolicyOperations(ControlAccess control) {
                 status.series().toString(),
                 status.isRequested(),
                 status.verification().isOpen(),
-                status.task()
-                        .map(task ->
-                                new Schemas.BackupTask(
-                                        task.kind().name(),
-                                        task.worker().node().value(),
-                                        task.doneBytes(),
-                                        task.totalBytes(),
-                                        task.isFailed()))
-                        .orElse(null),
-                status.last()
-                        .map(run ->
-                                new Schemas.LastBackup(
-                                        Backup.id(status.series(), run.number()),
-                                        Timestamps.of(run.millis()),
-                                        run.readBytes(),
-                                        run.storedBytes()))
-                        .orElse(null),
-                settings.everySeconds() == 0
-                        ? null
-                        : Timestamps.of(
-                                settings.due(control.env().millis())
-                                        + settings.everySeconds() * 1000),
+                status.task().map(PolicyOperations::view).orElse(null),
+                status.last().map(run -> view(status, run)).orElse(null),
+                period == 0 ? null : Timestamps.of(settings.due(control.env().millis()) + period),
                 verified == 0 ? null : Timestamps.of(verified),
                 status.error().isEmpty() ? null : status.error(),
                 Stream.concat(
@@ -216,6 +191,18 @@ public record PolicyOperations(ControlAccess control) {
                 orNull(policy.lostVolumes(state).keySet().stream()),
                 ledger.unreadable().isEmpty() ? null : ledger.unreadable(),
                 ledger.isDeletionDenied() ? true : null);
+    }
+
+    private static Schemas.BackupTask view(BackupTask task) {
+        int node = task.worker().node().value();
+        return new Schemas.BackupTask(
+                task.kind().name(), node, task.doneBytes(), task.totalBytes(), task.isFailed());
+    }
+
+    private static Schemas.LastBackup view(BackupStatus status, BackupRun run) {
+        String id = Backup.id(status.series(), run.number());
+        return new Schemas.LastBackup(
+                id, Timestamps.of(run.millis()), run.readBytes(), run.storedBytes());
     }
 
     private static @Nullable List<String> orNull(Stream<String> texts) {

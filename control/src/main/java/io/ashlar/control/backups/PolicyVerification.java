@@ -10,13 +10,15 @@ import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.format.ObjectId;
 import io.ashlar.common.WallClock;
 import io.ashlar.metadata.backups.BackupStatus;
+import io.ashlar.metadata.backups.BackupTask;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,11 +73,8 @@ final class PolicyVerification {
         SortedSet<String> stillLost =
                 Findings.stillLost(repository, assignment.policy().status().ledger().lostBackups());
         assignment.update(next -> {
-            next.task(Optional.empty());
-            next.error("");
-            SortedSet<String> lost = new TreeSet<>(next.ledger().lostBackups());
-            lost.retainAll(stillLost);
-            next.ledger(next.ledger().withLost(lost));
+            PolicyStatuses.endTask(next);
+            PolicyStatuses.changeLost(next, lost -> lost.retainAll(stillLost));
             next.verification(new BackupStatus.Verification(false, "", clock.millis()));
         });
     }
@@ -91,11 +90,8 @@ final class PolicyVerification {
         Manifest newest = series.history().newest().orElse(before.get()).manifest();
         SortedSet<Long> found = Inventory.of(series, newest).unmarkedDamagedRuns();
         if (!found.isEmpty()) {
-            assignment.update(next -> {
-                SortedSet<String> lost = new TreeSet<>(next.ledger().lostBackups());
-                found.forEach(run -> lost.add(Backup.id(series.id(), run)));
-                next.ledger(next.ledger().withLost(Findings.bounded(lost)));
-            });
+            List<String> ids = found.stream().map(run -> Backup.id(series.id(), run)).toList();
+            assignment.update(next -> PolicyStatuses.changeLost(next, lost -> lost.addAll(ids)));
         }
         verifier.finish(newest);
     }
@@ -123,16 +119,15 @@ final class PolicyVerification {
                         pack.getKey(),
                         assignment.name());
             }
-            long position = done;
             if (isReportDue.getAsBoolean()) {
-                assignment.update(next -> {
-                    next.task(
-                            next.task()
-                                    .map(task -> task.advanced(position, total).withoutFailures()));
-                    next.verification(
-                            new BackupStatus.Verification(
-                                    true, prefix + pack.getKey(), begun.doneMillis()));
-                });
+                long position = done;
+                UnaryOperator<BackupTask> advance =
+                        task -> task.advanced(position, total).withoutFailures();
+                var reached =
+                        new BackupStatus.Verification(
+                                true, prefix + pack.getKey(), begun.doneMillis());
+                assignment.update(
+                        next -> next.task(next.task().map(advance)).verification(reached));
             }
         }
         return verifier;

@@ -3,6 +3,7 @@ package io.ashlar.control.backups;
 import io.ashlar.api.Schemas;
 import io.ashlar.backup.Backup;
 import io.ashlar.backup.Catalog;
+import io.ashlar.backup.Repository;
 import io.ashlar.backup.Series;
 import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.nbd.NbdAddress;
@@ -34,7 +35,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Requests that create a volume with an external base. */
@@ -130,62 +130,51 @@ public record RestoreOperations(
                 status.task()
                         .filter(task -> task.kind() == BackupTask.Kind.PRUNE && !task.isFailed())
                         .isEmpty();
-        Stream<String> known =
-                Stream.concat(
-                        status.ledger().lostBackups().stream(),
-                        status
-                                .last()
-                                .filter(_ -> isPublished)
-                                .map(last -> Backup.id(status.series(), last.number()))
-                                .stream());
-        known.filter(each ->
-                        Backup.Id.parse(each)
-                                .filter(id ->
-                                        id.series().equals(Backup.id(found.series()))
-                                                && id.run() > found.run())
-                                .isPresent())
-                .findFirst()
-                .ifPresent(newer -> {
-                    throw ControlException.conflict(
-                            "backup_damaged",
-                            "the repository lacks backup " + newer + " of policy " + policy.name(),
-                            "to restore the newest that it has, give the id " + found.id());
-                });
+        List<String> known = new ArrayList<>(status.ledger().lostBackups());
+        if (isPublished) {
+            status.last().ifPresent(last -> known.add(Backup.id(status.series(), last.number())));
+        }
+        for (String each : known) {
+            Backup.Id id = Backup.Id.parse(each).orElse(null);
+            if (id != null
+                    && id.series().equals(Backup.id(found.series()))
+                    && id.run() > found.run()) {
+                throw ControlException.conflict(
+                        "backup_damaged",
+                        "the repository lacks backup " + each + " of policy " + policy.name(),
+                        "to restore the newest that it has, give the id " + found.id());
+            }
+        }
     }
 
     private Found find(BackupRepository source, Schemas.RestoreBackup request) {
         String wanted = ControlException.required(request.backup(), "backup");
         boolean isDryRun = ChangeRequest.isCurrentDryRun();
-        return repositories.with(
-                source,
-                repository -> {
-                    Catalog.Found found =
-                            repository.catalog().find(wanted, Repositories.PATIENCE, !isDryRun);
-                    Backup backup = found.backup();
-                    Set<String> names =
-                            request.volumes() == null || request.volumes().isEmpty()
-                                    ? backup.volumes().keySet()
-                                    : request.volumes().stream()
-                                            .map(backup::volume)
-                                            .collect(Collectors.toSet());
-                    Series series = repository.series(backup.series());
-                    if (!isDryRun) {
-                        series.pins().tryToAdd(backup.run(), control.env().millis());
-                    }
-                    return new Found(
-                            backup,
-                            series.history().manifest(backup.run()).volumes().stream()
-                                    .map(Manifest.Volume::settings)
-                                    .filter(each -> names.contains(each.name()))
-                                    .toList(),
-                            found.warning()
-                                    .orElse(
-                                            backup.isDamaged()
-                                                    ? "backup "
-                                                            + backup.id()
-                                                            + " is damaged, so part of it may be unreadable"
-                                                    : null));
-                });
+        return repositories.with(source, repository -> find(repository, wanted, request, isDryRun));
+    }
+
+    private Found find(
+            Repository repository, String wanted, Schemas.RestoreBackup request, boolean isDryRun) {
+        Catalog.Found found = repository.catalog().find(wanted, Repositories.PATIENCE, !isDryRun);
+        Backup backup = found.backup();
+        Set<String> names =
+                request.volumes() == null || request.volumes().isEmpty()
+                        ? backup.volumes().keySet()
+                        : request.volumes().stream()
+                                .map(backup::volume)
+                                .collect(Collectors.toSet());
+        Series series = repository.series(backup.series());
+        if (!isDryRun) {
+            series.pins().tryToAdd(backup.run(), control.env().millis());
+        }
+        String damage = "backup " + backup.id() + " is damaged, so part of it may be unreadable";
+        return new Found(
+                backup,
+                series.history().manifest(backup.run()).volumes().stream()
+                        .map(Manifest.Volume::settings)
+                        .filter(each -> names.contains(each.name()))
+                        .toList(),
+                found.warning().orElse(backup.isDamaged() ? damage : null));
     }
 
     private static Schemas.CreateVolume volume(

@@ -68,8 +68,7 @@ class ProtectionApiTest extends MirrorPair {
     }
 
     private void change(Consumer<BackupStatusBuilder> change) {
-        PolicyStatuses.update(
-                north.api.operations().control, "nightly", status -> status.with(change));
+        PolicyStatuses.update(north.api.operations().control, "nightly", change);
     }
 
     private BackupRun run(long millis) {
