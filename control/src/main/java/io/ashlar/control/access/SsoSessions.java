@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,15 +132,14 @@ record SsoSessions(ControlAccess control, NodeId self) {
                         .filter(token -> personOf(token).isPresent())
                         .sorted(Comparator.comparingLong(ApiToken::createdMillis).reversed())
                         .toList();
-        Stream.concat(
-                        sessions.stream()
-                                .filter(token -> token.isExpiredAt(now))
-                                .limit(SESSIONS_PER_PERSON_MAX),
-                        sessions.stream()
-                                .filter(token ->
-                                        token.creator().endsWith(person.idSuffix())
-                                                && !token.isExpiredAt(now))
-                                .skip(SESSIONS_PER_PERSON_MAX - 1))
+        sessions.stream()
+                .filter(token -> token.isExpiredAt(now))
+                .limit(SESSIONS_PER_PERSON_MAX)
+                .forEach(this::end);
+        sessions.stream()
+                .filter(token ->
+                        token.creator().endsWith(person.idSuffix()) && !token.isExpiredAt(now))
+                .skip(SESSIONS_PER_PERSON_MAX - 1)
                 .forEach(this::end);
     }
 

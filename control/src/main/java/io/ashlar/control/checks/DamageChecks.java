@@ -71,23 +71,25 @@ final class DamageChecks {
             return byName;
         }
         for (VolumeRecord volume : state.volumes().values()) {
+            if (volume.isDeleted()) {
+                continue;
+            }
             SortedSet<VolumeId> owners = new TreeSet<>(volume.layers().sources());
             owners.add(volume.id());
-            List<Range> ranges =
-                    owners.stream()
-                            .flatMap(owner -> byOwner.getOrDefault(owner, List.of()).stream())
-                            .map(range ->
-                                    new Range(
-                                            kind,
-                                            ANY,
-                                            range.first(),
-                                            range.end(),
-                                            range.blocks(),
-                                            range.isCurrent() && range.volume().equals(volume.id()),
-                                            0))
-                            .toList();
-            if (!ranges.isEmpty() && !volume.isDeleted()) {
-                byName.computeIfAbsent(volume.name(), _ -> new ArrayList<>()).addAll(ranges);
+            for (VolumeId owner : owners) {
+                for (Range range : byOwner.getOrDefault(owner, List.of())) {
+                    boolean isCurrent = range.isCurrent() && owner.equals(volume.id());
+                    var own =
+                            new Range(
+                                    kind,
+                                    ANY,
+                                    range.first(),
+                                    range.end(),
+                                    range.blocks(),
+                                    isCurrent,
+                                    0);
+                    byName.computeIfAbsent(volume.name(), _ -> new ArrayList<>()).add(own);
+                }
             }
         }
         return byName;
@@ -119,15 +121,15 @@ final class DamageChecks {
                                 : " of its snapshots, clones or source",
                         problem,
                         GroupDamage.joined(ranges, RANGES_NAMED).stream()
-                                .map(range ->
-                                        range.first() * Sizes.BLOCK_BYTES
-                                                + "-"
-                                                + (range.end() * Sizes.BLOCK_BYTES - 1)
-                                                + (range.blocks() < range.end() - range.first()
-                                                        ? " (only "
-                                                                + range.blocks()
-                                                                + " of these blocks)"
-                                                        : ""))
+                                .map(DamageChecks::bytes)
                                 .collect(Collectors.joining(", ")));
+    }
+
+    private static String bytes(Range range) {
+        String bytes =
+                range.first() * Sizes.BLOCK_BYTES + "-" + (range.end() * Sizes.BLOCK_BYTES - 1);
+        return range.blocks() < range.end() - range.first()
+                ? bytes + " (only " + range.blocks() + " of these blocks)"
+                : bytes;
     }
 }

@@ -25,7 +25,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -143,14 +142,9 @@ record CapacityViews(ControlState state, Map<NodeId, LocalCapacity> answers) {
             if (node != null) {
                 double free = availableBytes(node, pool);
                 least = Math.min(least, free * pool.pgCount() / share.getValue());
-                least =
-                        Math.min(
-                                least,
-                                bytesPerGroup(
-                                                node,
-                                                replicas,
-                                                id -> isOfClass(share.getKey(), id, pool))
-                                        * pool.pgCount());
+                double perGroup =
+                        bytesPerGroup(node, replicas, id -> isOfClass(share.getKey(), id, pool));
+                least = Math.min(least, perGroup * pool.pgCount());
             }
         }
         return least == Double.MAX_VALUE ? 0 : (long) least;
@@ -183,15 +177,14 @@ record CapacityViews(ControlState state, Map<NodeId, LocalCapacity> answers) {
     private static double bytesPerGroup(
             LocalCapacity node, Map<String, Integer> replicas, Predicate<String> isOfClass) {
         Map<String, Long> devices = node.deviceAvailableBytes();
-        return (devices == null ? Map.<String, Long>of() : devices)
-                .entrySet().stream()
-                        .filter(each ->
-                                (each.getValue() == 0 && isOfClass.test(each.getKey()))
-                                        || replicas.containsKey(each.getKey()))
-                        .mapToDouble(each ->
-                                (double) each.getValue() / replicas.getOrDefault(each.getKey(), 1))
-                        .min()
-                        .orElse(Double.POSITIVE_INFINITY);
+        double least = Double.POSITIVE_INFINITY;
+        for (var each : (devices == null ? Map.<String, Long>of() : devices).entrySet()) {
+            String id = each.getKey();
+            if ((each.getValue() == 0 && isOfClass.test(id)) || replicas.containsKey(id)) {
+                least = Math.min(least, (double) each.getValue() / replicas.getOrDefault(id, 1));
+            }
+        }
+        return least;
     }
 
     private List<Schemas.DomainCapacity> domains() {
@@ -199,15 +192,11 @@ record CapacityViews(ControlState state, Map<NodeId, LocalCapacity> answers) {
         for (NodeRecord node : state.servers()) {
             domains.computeIfAbsent(node.failureDomain(), _ -> new ArrayList<>()).add(node.id());
         }
-        Map<Integer, Long> promisedPerGroup =
-                state.pools().values().stream()
-                        .collect(
-                                Collectors.toMap(
-                                        Pool::id,
-                                        p ->
-                                                provisioned(p, _ -> true)
-                                                        / p.replicas()
-                                                        / p.pgCount()));
+        Map<Integer, Long> promisedPerGroup = new TreeMap<>();
+        state.pools()
+                .forEach((id, p) ->
+                        promisedPerGroup.put(
+                                id, provisioned(p, _ -> true) / p.replicas() / p.pgCount()));
         List<Schemas.DomainCapacity> views = new ArrayList<>();
         domains.forEach((name, nodes) -> {
             long provisioned = 0;

@@ -71,16 +71,15 @@ public record RecoveryOperations(ControlAccess control, LocalRaft raft) {
                 isRecovered ? Timestamps.of(recovery.generation()) : null,
                 isRecovered ? Timestamps.of(recovery.stateMillis()) : null,
                 recovery.isOpen(),
-                recovery.heldVolumes(state).stream()
-                        .map(volume ->
-                                new Schemas.HeldVolume(
-                                        volume.name(),
-                                        recovery.held().getOrDefault(volume.id(), Set.of()).stream()
-                                                .sorted()
-                                                .map(hold ->
-                                                        new Schemas.HoldReason(
-                                                                hold.name(), hold.text()))
-                                                .toList()))
+                recovery.heldVolumes(state).stream().map(each -> view(recovery, each)).toList());
+    }
+
+    private static Schemas.HeldVolume view(Recovery recovery, VolumeRecord volume) {
+        return new Schemas.HeldVolume(
+                volume.name(),
+                recovery.held().getOrDefault(volume.id(), Set.of()).stream()
+                        .sorted()
+                        .map(hold -> new Schemas.HoldReason(hold.name(), hold.text()))
                         .toList());
     }
 }

@@ -45,15 +45,11 @@ public record MirrorOperations(ControlAccess control, MirrorServices services) {
     }
 
     public Schemas.MirrorStatus verify(String name) {
-        return change(
-                name,
-                (_, mirror) ->
-                        new MirrorChange.Verify(
-                                mirror.verification()
-                                        .at(
-                                                mirror.verification()
-                                                        .running()
-                                                        .orElse(Mirror.Cursor.START))));
+        return change(name, (_, mirror) -> verification(mirror.verification()));
+    }
+
+    private static MirrorChange verification(Mirror.Verification present) {
+        return new MirrorChange.Verify(present.at(present.running().orElse(Mirror.Cursor.START)));
     }
 
     private Schemas.MirrorStatus change(
@@ -155,14 +151,11 @@ public record MirrorOperations(ControlAccess control, MirrorServices services) {
                 mirror,
                 "the peer's volume " + crossed.orElse("") + " is the copy of another volume",
                 "rename the copies there to match");
+        Schemas.PeerPoint newest = peer.points().isEmpty() ? null : peer.points().getLast();
         boolean hasAll =
-                !peer.points().isEmpty()
-                        && !peer.points().getLast().abandoned()
-                        && peer.points()
-                                .getLast()
-                                .sizes()
-                                .keySet()
-                                .containsAll(mirror.volumes().values());
+                newest != null
+                        && !newest.abandoned()
+                        && newest.sizes().keySet().containsAll(mirror.volumes().values());
         require(
                 hasAll,
                 mirror,

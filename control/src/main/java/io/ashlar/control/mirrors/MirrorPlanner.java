@@ -117,14 +117,9 @@ final class MirrorPlanner {
     /** Whether a pending point is older than the one that the destination receives. */
     private boolean hasPassedOver(UUID receiving) {
         List<MirrorPoint> pending = mirror.pendingPoints();
-        return pending
-                .subList(
-                        0,
-                        mirror.point(receiving)
-                                .map(pending::indexOf)
-                                .filter(at -> at > 0)
-                                .orElse(0))
-                .stream()
+        int older = Math.max(0, mirror.point(receiving).map(pending::indexOf).orElse(0));
+        return pending.stream()
+                .limit(older)
                 .anyMatch(point -> !MirrorQueries.isNeededByPoolMove(state, point));
     }
 

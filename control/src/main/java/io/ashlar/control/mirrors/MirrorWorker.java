@@ -265,16 +265,11 @@ public final class MirrorWorker {
 
     private PeerReport fetchReport(ControlState state, Mirror mirror) {
         PeerClient peer = services.peers().of(mirror.peer());
-        mirror.offeredPool()
-                .ifPresent(pool ->
-                        peer.offer(
-                                id,
-                                new Schemas.PeerOffer(
-                                        mirror.name(),
-                                        pool,
-                                        PeerReports.volumes(state, mirror.volumes()),
-                                        false,
-                                        null)));
+        String pool = mirror.offeredPool().orElse(null);
+        if (pool != null) {
+            var volumes = PeerReports.volumes(state, mirror.volumes());
+            peer.offer(id, new Schemas.PeerOffer(mirror.name(), pool, volumes, false, null));
+        }
         return peer.report(id);
     }
 
@@ -314,13 +309,11 @@ public final class MirrorWorker {
     }
 
     private Optional<MirrorChange> verify(ControlState state, Mirror mirror, PeerReport peer) {
-        return mirror.verification()
-                .running()
-                .flatMap(_ -> mirror.newest())
+        return mirror.newest()
+                .filter(_ -> mirror.verification().running().isPresent())
                 .flatMap(point -> PeerReports.find(peer, point.id()))
-                .map(point ->
-                        new MirrorChange.Verify(
-                                MirrorVerifier.advance(services, state, mirror, point, SLICE)));
+                .map(point -> MirrorVerifier.advance(services, state, mirror, point, SLICE))
+                .map(MirrorChange.Verify::new);
     }
 
     private static Schemas.Failure failureOf(Throwable cause) {

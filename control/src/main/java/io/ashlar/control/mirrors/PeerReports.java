@@ -9,6 +9,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.control.checks.MirrorGaps;
 import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.mirrors.Mirror.Role;
+import io.ashlar.metadata.mirrors.MirrorAttributes;
 import io.ashlar.metadata.mirrors.MirrorExtras;
 import io.ashlar.metadata.mirrors.MirrorPoint;
 import io.ashlar.metadata.state.ControlState;
@@ -74,17 +75,17 @@ public final class PeerReports {
     /** Of the newest point. */
     public static List<PeerAttributes> attributes(Mirror mirror) {
         List<PeerAttributes> all = new ArrayList<>();
-        mirror.extras()
-                .attributes()
-                .forEach((id, each) ->
-                        all.add(
-                                new PeerAttributes(
-                                        Objects.requireNonNull(mirror.volumes().get(id)),
-                                        each.name(),
-                                        each.labels(),
-                                        each.limits().iops(),
-                                        each.limits().bytesPerSecond(),
-                                        each.limits().burstSeconds())));
+        for (var entry : mirror.extras().attributes().entrySet()) {
+            MirrorAttributes each = entry.getValue();
+            all.add(
+                    new PeerAttributes(
+                            Objects.requireNonNull(mirror.volumes().get(entry.getKey())),
+                            each.name(),
+                            each.labels(),
+                            each.limits().iops(),
+                            each.limits().bytesPerSecond(),
+                            each.limits().burstSeconds()));
+        }
         return all;
     }
 

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** Reads this cluster's snapshots in windows, yielding to host I/O. Thread-safe. */
 public final class PointReader {
@@ -31,15 +32,16 @@ public final class PointReader {
     /** One volume of one of this cluster's points, or a user's snapshot that is mirrored. */
     public record Local(VolumeId volume, SnapshotRecord snapshot) {
         public static Optional<Local> of(ControlState state, Mirror mirror, UUID point, UUID key) {
-            return mirror.volume(key)
-                    .flatMap(id ->
-                            mirror.point(point)
-                                    .map(found -> found.snapshotOf(state.volume(id)))
-                                    .or(() ->
-                                            mirror.extras().hasSnapshots()
-                                                    ? UserSnapshots.find(state, id, point)
-                                                    : Optional.empty())
-                                    .map(snapshot -> new Local(id, snapshot)));
+            VolumeId id = mirror.volume(key).orElse(null);
+            if (id == null) {
+                return Optional.empty();
+            }
+            Optional<SnapshotRecord> snapshot =
+                    mirror.point(point).map(found -> found.snapshotOf(state.volume(id)));
+            if (snapshot.isEmpty() && mirror.extras().hasSnapshots()) {
+                snapshot = UserSnapshots.find(state, id, point);
+            }
+            return snapshot.map(found -> new Local(id, found));
         }
     }
 
@@ -57,16 +59,11 @@ public final class PointReader {
     }
 
     public byte[] read(Local of, Window window) {
-        List<byte[]> parts =
-                throttle.run(() ->
-                        Window.concurrently(
-                                window.data(),
-                                each ->
-                                        contents.read(
-                                                of.volume(),
-                                                of.snapshot(),
-                                                each.offset(),
-                                                (int) each.length())));
+        Function<Extent, byte[]> read =
+                each ->
+                        contents.read(
+                                of.volume(), of.snapshot(), each.offset(), (int) each.length());
+        List<byte[]> parts = throttle.run(() -> Window.concurrently(window.data(), read));
         if (parts.size() == 1) {
             return parts.getFirst();
         }
@@ -89,14 +86,12 @@ public final class PointReader {
             if (queue.isEmpty()) {
                 Schemas.Extents page = extents(of, Optional.empty(), listed);
                 listed = Math.min(end, Objects.requireNonNullElse(page.next(), end));
-                page.extents().stream()
-                        .filter(each -> Window.isData(each) && each.offset() < end)
-                        .forEach(each ->
-                                queue.add(
-                                        new Extent(
-                                                each.offset(),
-                                                Math.min(each.length(), end - each.offset()),
-                                                each.kind())));
+                for (Extent each : page.extents()) {
+                    if (Window.isData(each) && each.offset() < end) {
+                        long length = Math.min(each.length(), end - each.offset());
+                        queue.add(new Extent(each.offset(), length, each.kind()));
+                    }
+                }
             }
             Window window = Window.take(queue);
             update(hash, window, read(of, window));

@@ -14,6 +14,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.ImportRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import io.ashlar.volume.IoRequest;
+import io.ashlar.volume.IoResult;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -30,6 +31,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * Fetches one point or user's snapshot and writes it, several windows at a time. A transfer writes
@@ -93,21 +95,20 @@ final class PointReceiver implements AutoCloseable {
         done = transfer.done();
         MirrorIncoming incoming = mirror.extras().incoming();
         UUID source = incoming.snapshot().map(MirrorSnapshot::reference).orElse(transfer.point());
-        mirror.volumes()
-                .forEach((id, key) -> {
-                    ImportRecord running = state.imports().running().get(id);
-                    if (running != null) {
-                        sizes.put(id, state.volume(id).bytes());
-                        targets.add(
-                                new Target(
-                                        state.volume(id),
-                                        new PeerClient.Remote(mirror.id(), source, key),
-                                        Optional.ofNullable(incoming.bases().get(id))
-                                                .map(MirrorIncoming.Base::reference)
-                                                .or(transfer::base)
-                                                .filter(_ -> running.base() != 0)));
-                    }
-                });
+        for (var each : mirror.volumes().entrySet()) {
+            VolumeId id = each.getKey();
+            ImportRecord running = state.imports().running().get(id);
+            if (running != null) {
+                Optional<UUID> base =
+                        Optional.ofNullable(incoming.bases().get(id))
+                                .map(MirrorIncoming.Base::reference)
+                                .or(transfer::base)
+                                .filter(_ -> running.base() != 0);
+                var remote = new PeerClient.Remote(mirror.id(), source, each.getValue());
+                sizes.put(id, state.volume(id).bytes());
+                targets.add(new Target(state.volume(id), remote, base));
+            }
+        }
     }
 
     boolean isOf(Mirror mirror) {
@@ -194,17 +195,9 @@ final class PointReceiver implements AutoCloseable {
         }
         List<IoRequest> writes =
                 WindowWrites.of(target.volume().id(), target.base().isPresent(), window, data);
-        services.throttle()
-                .run(() ->
-                        Window.concurrently(
-                                writes,
-                                write ->
-                                        services.writes()
-                                                .submit(
-                                                        target.volume(),
-                                                        stream,
-                                                        write,
-                                                        "free some space")));
+        Function<IoRequest, IoResult> write =
+                each -> services.writes().submit(target.volume(), stream, each, "free some space");
+        services.throttle().run(() -> Window.concurrently(writes, write));
         return clock.nanos() - begun;
     }
 

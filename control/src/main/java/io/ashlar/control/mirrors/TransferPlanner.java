@@ -182,29 +182,21 @@ final class TransferPlanner {
     }
 
     private Optional<MirrorChange> snapshotStep(VolumeId id, UUID stream) {
-        return comparison(id)
-                .flatMap(comparison ->
-                        comparison
-                                .alignment()
-                                .filter(_ -> !failures.skips(key(id), target.id()))
-                                .<MirrorChange>map(alignment -> alignment)
-                                .or(() ->
-                                        comparison
-                                                .missing(layerOf(target, id))
-                                                .filter(each ->
-                                                        !failures.skips(
-                                                                UserSnapshots.reference(each),
-                                                                target.id()))
-                                                .findFirst()
-                                                .map(snapshot ->
-                                                        begin(
-                                                                new TreeMap<>(
-                                                                        Map.of(
-                                                                                id,
-                                                                                snapshot.bytes())),
-                                                                stream,
-                                                                Optional.of(snapshot),
-                                                                Collections.emptySortedMap()))));
+        SnapshotComparison comparison = comparison(id).orElse(null);
+        if (comparison == null) {
+            return Optional.empty();
+        }
+        Optional<MirrorChange.AlignSnapshots> alignment = comparison.alignment();
+        if (alignment.isPresent() && !failures.skips(key(id), target.id())) {
+            return Optional.of(alignment.get());
+        }
+        Optional<PeerSnapshot> next =
+                comparison
+                        .missing(layerOf(target, id))
+                        .filter(each -> !failures.skips(UserSnapshots.reference(each), target.id()))
+                        .findFirst();
+        return next.map(snapshot -> new TreeMap<>(Map.of(id, snapshot.bytes())))
+                .map(sizes -> begin(sizes, stream, next, Collections.emptySortedMap()));
     }
 
     private MirrorChange beginPoint(SortedMap<VolumeId, Long> sizes, UUID stream) {
@@ -231,20 +223,17 @@ final class TransferPlanner {
         SortedMap<VolumeId, MirrorIncoming.Base> bases = new TreeMap<>();
         sizes.forEach((id, bytes) -> {
             long layer = snapshot.map(PeerSnapshot::layer).orElse(layerOf(target, id));
-            Optional<PeerPoint> point =
-                    common.filter(each ->
-                            has(common, key(id))
-                                    && layerOf(each, id) <= layer
-                                    && ownCommon
-                                            .map(copy -> copy.sizes().get(key(id)))
-                                            .filter(former -> former <= bytes)
-                                            .isPresent());
+            Long former = ownCommon.map(copy -> copy.sizes().get(key(id))).orElse(null);
+            boolean hasPoint =
+                    has(common, key(id))
+                            && layerOf(common.get(), id) <= layer
+                            && former != null
+                            && former <= bytes;
+            long pointLayer = hasPoint ? layerOf(common.get(), id) : 0;
             comparison(id)
-                    .flatMap(each ->
-                            each.base(
-                                    layer, bytes, point.map(base -> layerOf(base, id)).orElse(0L)))
+                    .flatMap(each -> each.base(layer, bytes, pointLayer))
                     .ifPresent(base -> bases.put(id, base));
-            if (point.isPresent() || bases.containsKey(id)) {
+            if (hasPoint || bases.containsKey(id)) {
                 incremental.add(id);
             }
         });

@@ -68,15 +68,9 @@ public final class UserSnapshots {
     /** Changes whenever the {@link #list} does. */
     static UUID digest(ControlState state, VolumeId id) {
         StringBuilder text = new StringBuilder();
-        of(state.volume(id))
-                .forEach(each ->
-                        text.append(
-                                List.of(
-                                        each.layer(),
-                                        each.millis(),
-                                        each.name(),
-                                        each.isProtected(),
-                                        each.labels())));
+        for (SnapshotRecord s : of(state.volume(id)).toList()) {
+            text.append(List.of(s.layer(), s.millis(), s.name(), s.isProtected(), s.labels()));
+        }
         return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

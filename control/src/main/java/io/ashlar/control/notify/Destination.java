@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -105,38 +106,36 @@ record Destination(Schemas.SetChannel settings) {
                     "OAuth is for e-mail with TLS, and needs a token URL, a client id and its secret",
                     "give all of them, and no password");
         }
-        try {
-            URI url = new URI(Objects.requireNonNullElse(settings.oauthTokenUrl(), ""));
-            if (url.getHost() != null
-                    && url.getUserInfo() == null
-                    && url.getPort() <= 0xffff
-                    && ("https".equals(url.getScheme())
-                            || ("http".equals(url.getScheme()) && HttpSender.isLoopback(url)))) {
-                return;
-            }
-        } catch (URISyntaxException _) {
-            // Reported below.
+        if (parse(Objects.requireNonNullElse(settings.oauthTokenUrl(), ""), "https?")
+                .filter(url -> url.getScheme().equals("https") || HttpSender.isLoopback(url))
+                .isEmpty()) {
+            throw ControlException.invalid(
+                    "the OAuth token URL is missing or invalid",
+                    "write https://HOST/PATH, without a login");
         }
-        throw ControlException.invalid(
-                "the OAuth token URL is missing or invalid",
-                "write https://HOST/PATH, without a login");
     }
 
     private static URI url(Schemas.SetChannel settings) {
+        String remedy =
+                "write smtp://HOST:PORT, smtps://HOST:PORT or https://HOST/PATH, without a login";
+        return parse(ControlException.required(settings.urlSecret(), "urlSecret"), "(smtp|http)s?")
+                .orElseThrow(
+                        () -> ControlException.invalid("the channel's URL is invalid", remedy));
+    }
+
+    /**
+     * Empty unless it is a server's URL without a login. Errors must not quote it: it may be
+     * secret.
+     */
+    private static Optional<URI> parse(String text, String schemes) {
         try {
-            URI url = new URI(ControlException.required(settings.urlSecret(), "urlSecret"));
-            if (url.getHost() != null
-                    && url.getUserInfo() == null
-                    && url.getPort() <= 0xffff
-                    && String.valueOf(url.getScheme()).matches("(smtp|http)s?")) {
-                return url;
-            }
+            return Optional.of(new URI(text))
+                    .filter(url -> url.getHost() != null && url.getUserInfo() == null)
+                    .filter(url -> url.getPort() <= 0xffff)
+                    .filter(url -> String.valueOf(url.getScheme()).matches(schemes));
         } catch (URISyntaxException _) {
-            // Reported below, without the URL, which may be secret.
+            return Optional.empty();
         }
-        throw ControlException.invalid(
-                "the channel's URL is invalid",
-                "write smtp://HOST:PORT, smtps://HOST:PORT or https://HOST/PATH, without a login");
     }
 
     static InternetAddress address(@Nullable String text) {

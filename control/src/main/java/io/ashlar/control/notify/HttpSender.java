@@ -69,34 +69,32 @@ record HttpSender(Proxies proxies, Trust trust) {
                                 encoded(
                                         Objects.requireNonNullElse(
                                                 settings.oauthScope(), MICROSOFT_365_SCOPE)));
-        return exchange(
-                URI.create(Objects.requireNonNull(settings.oauthTokenUrl())),
-                connection -> {
-                    write(
-                            connection,
-                            "application/x-www-form-urlencoded",
-                            form.getBytes(StandardCharsets.UTF_8));
-                    int status = connection.getResponseCode();
-                    JsonNode answer =
-                            json(
-                                    status < HttpURLConnection.HTTP_BAD_REQUEST
-                                            ? connection.getInputStream()
-                                            : connection.getErrorStream());
-                    String token = answer.path("access_token").asString("");
-                    if (token.isEmpty()) {
-                        String problem =
-                                answer.path("error").asString("")
-                                        + " "
-                                        + answer.path("error_description").asString("");
-                        throw new DeliveryException(
-                                "the OAuth endpoint returned no token (HTTP "
-                                        + status
-                                        + ") "
-                                        + problem.replace(secret, "***")
-                                                .replace(encoded(secret), "***"));
-                    }
-                    return token;
-                });
+        URI url = URI.create(Objects.requireNonNull(settings.oauthTokenUrl()));
+        return exchange(url, connection -> token(connection, form, secret));
+    }
+
+    private static String token(HttpURLConnection connection, String form, String secret)
+            throws IOException, DeliveryException {
+        write(
+                connection,
+                "application/x-www-form-urlencoded",
+                form.getBytes(StandardCharsets.UTF_8));
+        int status = connection.getResponseCode();
+        boolean isError = status >= HttpURLConnection.HTTP_BAD_REQUEST;
+        JsonNode answer = json(isError ? connection.getErrorStream() : connection.getInputStream());
+        String token = answer.path("access_token").asString("");
+        if (token.isEmpty()) {
+            String problem =
+                    answer.path("error").asString("")
+                            + " "
+                            + answer.path("error_description").asString("");
+            throw new DeliveryException(
+                    "the OAuth endpoint returned no token (HTTP "
+                            + status
+                            + ") "
+                            + problem.replace(secret, "***").replace(encoded(secret), "***"));
+        }
+        return token;
     }
 
     private static String encoded(String text) {

@@ -35,15 +35,10 @@ record Notice(String cluster, List<Condition> raised, List<ClusterEvent> resolve
     }
 
     private static Condition shortened(Condition each) {
-        return new Condition(
-                each.code(),
-                each.severity(),
-                each.subject(),
-                shortened(each.message()),
-                each.effect(),
-                shortened(each.remedy()),
-                each.mutedUntil(),
-                each.cause());
+        return each.toBuilder()
+                .message(shortened(each.message()))
+                .remedy(shortened(each.remedy()))
+                .build();
     }
 
     private static String shortened(String text) {

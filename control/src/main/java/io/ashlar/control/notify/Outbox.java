@@ -77,22 +77,12 @@ final class Outbox {
         }
         if (!notice.isEmpty() && isReadyFor(notice, nowNanos)) {
             Set<String> behind = behind();
-            attempt =
-                    new Attempt(
-                            notice,
-                            courier.start(channel, notice, to -> !behind.contains(to)),
-                            nowNanos,
-                            nowMillis,
-                            null);
+            var delivery = courier.start(channel, notice, to -> !behind.contains(to));
+            attempt = new Attempt(notice, delivery, nowNanos, nowMillis, null);
         } else if (!deferred.isEmpty() && nowNanos - deferredNanos >= RETRY_NANOS) {
             Deferred next = deferred.getFirst();
-            attempt =
-                    new Attempt(
-                            next.notice(),
-                            courier.start(channel, next.notice(), next.recipient()::equals),
-                            nowNanos,
-                            nowMillis,
-                            next);
+            var delivery = courier.start(channel, next.notice(), next.recipient()::equals);
+            attempt = new Attempt(next.notice(), delivery, nowNanos, nowMillis, next);
         }
     }
 
@@ -120,26 +110,26 @@ final class Outbox {
             throws InterruptedException {
         Attempt running = attempt;
         if (running != null) {
-            running.delivery()
-                    .await(running.nanos() == nowNanos ? patience : Duration.ZERO)
-                    .or(() ->
-                            nowNanos - running.nanos() >= ATTEMPT_NANOS_MAX
-                                    ? Optional.of(running.delivery().abort())
-                                    : Optional.empty())
-                    .ifPresent(receipt -> {
-                        attempt = null;
-                        if (!receipt.problem().isEmpty()) {
-                            LOG.warn("sending to channel {}: {}", channel, receipt.problem());
-                        }
-                        Deferred retry = running.retry();
-                        if (retry == null) {
-                            onReceipt(running, receipt, nowNanos);
-                        } else {
-                            onRetried(retry, receipt, nowNanos);
-                        }
-                    });
+            Optional<Receipt> receipt =
+                    running.delivery()
+                            .await(running.nanos() == nowNanos ? patience : Duration.ZERO);
+            if (receipt.isPresent() || nowNanos - running.nanos() >= ATTEMPT_NANOS_MAX) {
+                onEnded(channel, running, receipt.orElseGet(running.delivery()::abort), nowNanos);
+            }
         }
         return Optional.ofNullable(result);
+    }
+
+    private void onEnded(String channel, Attempt ended, Receipt receipt, long nowNanos) {
+        attempt = null;
+        if (!receipt.problem().isEmpty()) {
+            LOG.warn("sending to channel {}: {}", channel, receipt.problem());
+        }
+        if (ended.retry() == null) {
+            onReceipt(ended, receipt, nowNanos);
+        } else {
+            onRetried(ended.retry(), receipt, nowNanos);
+        }
     }
 
     private void onReceipt(Attempt ended, Receipt receipt, long nowNanos) {

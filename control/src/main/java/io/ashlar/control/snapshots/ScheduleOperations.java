@@ -8,6 +8,7 @@ import io.ashlar.control.core.Lookup;
 import io.ashlar.metadata.snapshots.SnapshotCommand;
 import io.ashlar.metadata.snapshots.SnapshotSchedule;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.metadata.volumes.VolumeRecord;
 import java.time.Instant;
 import java.util.List;
@@ -24,34 +25,35 @@ public record ScheduleOperations(ControlAccess control) {
 
     private Schemas.Schedule view(ControlState state, SnapshotSchedule schedule) {
         long next = schedule.due(control.env().millis()) + schedule.everySeconds() * 1000;
-        return new Schemas.Schedule(
-                schedule.name(),
+        List<VolumeRecord> volumes =
                 schedule.volumes().stream()
                         .map(state.volumes()::get)
                         .filter(Objects::nonNull)
-                        .map(VolumeRecord::name)
-                        .toList(),
+                        .toList();
+        return new Schemas.Schedule(
+                schedule.name(),
+                volumes.stream().map(VolumeRecord::name).toList(),
                 schedule.everySeconds(),
                 schedule.atSeconds(),
                 schedule.keep(),
                 Instant.ofEpochMilli(schedule.doneMillis()).toString(),
                 Instant.ofEpochMilli(next).toString(),
-                surplus(state, schedule),
+                surplus(state, schedule, volumes),
                 schedule.lockSeconds() == 0 ? null : schedule.lockSeconds());
     }
 
-    private static int surplus(ControlState state, SnapshotSchedule schedule) {
-        return (int)
-                schedule.volumes().stream()
-                        .map(state.volumes()::get)
-                        .filter(Objects::nonNull)
-                        .flatMap(volume ->
-                                schedule.surplus(volume).stream()
-                                        .filter(snapshot ->
-                                                !state.locks()
-                                                        .isLocked(volume.id(), snapshot.layer())))
-                        .filter(snapshot -> !snapshot.isProtected())
-                        .count();
+    private static int surplus(
+            ControlState state, SnapshotSchedule schedule, List<VolumeRecord> volumes) {
+        int count = 0;
+        for (VolumeRecord volume : volumes) {
+            for (SnapshotRecord snapshot : schedule.surplus(volume)) {
+                if (!snapshot.isProtected()
+                        && !state.locks().isLocked(volume.id(), snapshot.layer())) {
+                    count++;
+                }
+            }
+        }
+        return count;
     }
 
     /** Creates or replaces a schedule; its first snapshot is taken at the next due time. */
@@ -76,18 +78,11 @@ public record ScheduleOperations(ControlAccess control) {
                         && (former.lockSeconds() > 0
                                 || (former.everySeconds() == every && former.atSeconds() == at));
         long done = every > 0 && !keepsTimes ? schedule.due(control.env().millis()) : 0;
-        control.submit(
-                new SnapshotCommand.SetSchedule(
-                        new SnapshotSchedule(
-                                name,
-                                ids,
-                                every,
-                                at,
-                                keep,
-                                done,
-                                Objects.requireNonNullElse(
-                                        wanted.lockSeconds(),
-                                        former == null ? 0L : former.lockSeconds()))));
+        long lockSeconds =
+                Objects.requireNonNullElse(
+                        wanted.lockSeconds(), former == null ? 0L : former.lockSeconds());
+        var changed = new SnapshotSchedule(name, ids, every, at, keep, done, lockSeconds);
+        control.submit(new SnapshotCommand.SetSchedule(changed));
         ControlState made = control.newest();
         String problem = "schedule '" + name + "' was deleted meanwhile";
         return view(

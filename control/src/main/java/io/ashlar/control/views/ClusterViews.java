@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds API objects from one control state and the nodes' reports. One instance per request. */
@@ -53,13 +54,6 @@ public final class ClusterViews {
 
     /**
      * @param voters the nodes that vote in the control plane
-     */
-    public ClusterViews(
-            ControlState state, Map<NodeId, Schemas.Local> answers, Set<NodeId> voters) {
-        this(state, answers, voters, Set.of());
-    }
-
-    /**
      * @param heard see {@link HealthRules}
      */
     public ClusterViews(
@@ -153,29 +147,23 @@ public final class ClusterViews {
     }
 
     public List<Schemas.Pool> pools() {
-        return state.pools().values().stream()
-                .map(pool ->
-                        new Schemas.Pool(
-                                pool.id(),
-                                pool.name(),
-                                pool.pgCount(),
-                                pool.replicas(),
-                                pool.inSyncMin(),
-                                pool.inSyncMinWanted() > pool.inSyncMin()
-                                        ? pool.inSyncMinWanted()
-                                        : null,
-                                pool.compression().text(),
-                                (int)
-                                        state.volumes().values().stream()
-                                                .filter(v ->
-                                                        v.pool() == pool.id() && !v.isTrashed())
-                                                .filter(this::isNoView)
-                                                .count(),
-                                qosIfAny(state.qos().ofPool(pool.id())),
-                                CodingViews.of(pool.coding()),
-                                LayoutViews.of(state, pool),
-                                state.qos().latencyTargets().get(pool.id())))
-                .toList();
+        return state.pools().values().stream().map(this::pool).toList();
+    }
+
+    private Schemas.Pool pool(Pool pool) {
+        return new Schemas.Pool(
+                pool.id(),
+                pool.name(),
+                pool.pgCount(),
+                pool.replicas(),
+                pool.inSyncMin(),
+                pool.inSyncMinWanted() > pool.inSyncMin() ? pool.inSyncMinWanted() : null,
+                pool.compression().text(),
+                (int) listedVolumes().filter(v -> v.pool() == pool.id()).count(),
+                qosIfAny(state.qos().ofPool(pool.id())),
+                CodingViews.of(pool.coding()),
+                LayoutViews.of(state, pool),
+                state.qos().latencyTargets().get(pool.id()));
     }
 
     public List<Schemas.Group> groupList() {
@@ -235,11 +223,7 @@ public final class ClusterViews {
     }
 
     public List<Schemas.Volume> volumes() {
-        return state.volumes().values().stream()
-                .filter(v -> !v.isTrashed())
-                .filter(this::isNoView)
-                .map(v -> volume(v, null))
-                .toList();
+        return listedVolumes().map(v -> volume(v, null)).toList();
     }
 
     /**
@@ -299,8 +283,11 @@ public final class ClusterViews {
                 priority.weight(), priority.reservedIops() == 0 ? null : priority.reservedIops());
     }
 
-    private boolean isNoView(VolumeRecord volume) {
-        return !state.mappingBook().snapshotViews().containsKey(volume.id());
+    /** Neither in the trash nor the view of a snapshot. */
+    private Stream<VolumeRecord> listedVolumes() {
+        return state.volumes().values().stream()
+                .filter(v ->
+                        !v.isTrashed() && !state.mappingBook().snapshotViews().containsKey(v.id()));
     }
 
     private @Nullable String standbyOf(VolumeRecord volume) {
@@ -378,19 +365,8 @@ public final class ClusterViews {
         return state.hosts().keySet().stream().map(this::host).toList();
     }
 
-    private Schemas.Chap chap(String name) {
-        HostRecord host = state.hosts().get(name);
-        if (host == null || !host.hasSecrets()) {
-            return Schemas.Chap.NONE;
-        }
-        return host.isMutual() ? Schemas.Chap.MUTUAL : Schemas.Chap.ONE_WAY;
-    }
-
-    private static Schemas.Chap dhchap(SealedNvmeKeys keys) {
-        if (keys.host().isEmpty()) {
-            return Schemas.Chap.NONE;
-        }
-        return keys.controller().isPresent() ? Schemas.Chap.MUTUAL : Schemas.Chap.ONE_WAY;
+    private static Schemas.Chap chap(boolean isSet, boolean isMutual) {
+        return !isSet ? Schemas.Chap.NONE : isMutual ? Schemas.Chap.MUTUAL : Schemas.Chap.ONE_WAY;
     }
 
     public Schemas.Host host(String name) {
@@ -398,13 +374,13 @@ public final class ClusterViews {
         SealedNvmeKeys keys = host == null ? SealedNvmeKeys.NONE : host.nvme();
         return new Schemas.Host(
                 name,
-                chap(name),
+                host == null ? Schemas.Chap.NONE : chap(host.hasSecrets(), host.isMutual()),
                 mappingsByHost().getOrDefault(name, List.of()),
                 state.nqns().entrySet().stream()
                         .filter(nqn -> nqn.getValue().equals(name))
                         .map(Map.Entry::getKey)
                         .toList(),
-                dhchap(keys),
+                chap(keys.host().isPresent(), keys.controller().isPresent()),
                 keys.tls().isPresent(),
                 flag(state.mappingBook().fencedHosts().contains(name)),
                 state.projects().hosts().get(name),
@@ -413,7 +389,7 @@ public final class ClusterViews {
 
     /** Views that need no health data, and so query no nodes. */
     public static ClusterViews plain(ControlState state) {
-        return new ClusterViews(state, Map.of(), Set.of());
+        return new ClusterViews(state, Map.of(), Set.of(), Set.of());
     }
 
     /** Null if nothing is limited. */

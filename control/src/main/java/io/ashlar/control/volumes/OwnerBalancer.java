@@ -1,5 +1,6 @@
 package io.ashlar.control.volumes;
 
+import io.ashlar.api.Schemas;
 import io.ashlar.api.Schemas.HostPaths;
 import io.ashlar.api.Schemas.IoCounts;
 import io.ashlar.api.Schemas.OwnerCounts;
@@ -135,12 +136,10 @@ public final class OwnerBalancer {
                     && now.nanos() > before.nanos()) {
                 double seconds = (now.nanos() - before.nanos()) / 1e9;
                 Map<VolumeId, Double> earlier = commands(before);
-                commands(now)
-                        .forEach((volume, total) ->
-                                rates.merge(
-                                        volume,
-                                        (total - earlier.getOrDefault(volume, 0.0)) / seconds / 2,
-                                        Double::sum));
+                for (var total : commands(now).entrySet()) {
+                    double added = total.getValue() - earlier.getOrDefault(total.getKey(), 0.0);
+                    rates.merge(total.getKey(), added / seconds / 2, Double::sum);
+                }
             }
         });
         counts = newer;
@@ -148,13 +147,13 @@ public final class OwnerBalancer {
 
     private static Map<VolumeId, Double> commands(OwnerCounts owner) {
         Map<VolumeId, Double> commands = new HashMap<>();
-        owner.volumes()
-                .forEach(volume ->
-                        commands.put(
-                                new VolumeId(volume.volume()),
-                                commands(volume.reads())
-                                        + commands(volume.writes())
-                                        + commands(volume.others())));
+        for (Schemas.VolumeCounts volume : owner.volumes()) {
+            double sum =
+                    commands(volume.reads())
+                            + commands(volume.writes())
+                            + commands(volume.others());
+            commands.put(new VolumeId(volume.volume()), sum);
+        }
         return commands;
     }
 
@@ -205,14 +204,11 @@ public final class OwnerBalancer {
                 boolean mayMove = hasStayed(volume) && paths.containsKey(owner);
                 double load =
                         1 + Math.max(0, rates.getOrDefault(volume.id(), 0.0)) / COMMANDS_PER_UNIT;
-                volumes.add(
-                        new OwnerPlan.Volume(
-                                volume.id(),
-                                owner,
-                                load,
-                                mayMove
-                                        ? inSite(state, candidates, Topology.homeOf(state, volume))
-                                        : Set.of()));
+                Set<NodeId> allowed =
+                        mayMove
+                                ? inSite(state, candidates, Topology.homeOf(state, volume))
+                                : Set.of();
+                volumes.add(new OwnerPlan.Volume(volume.id(), owner, load, allowed));
             }
         }
         return volumes;
