@@ -140,8 +140,7 @@ public final class CodingChecks {
     }
 
     private static boolean hasReplicaOn(Pool pool, Set<DeviceId> devices, ClusterSurvey survey) {
-        return survey.state().placementGroups().values().stream()
-                .filter(group -> group.id().pool() == pool.id())
+        return survey.state().groupsOf(pool.id()).stream()
                 .flatMap(group -> group.members().values().stream())
                 .anyMatch(member -> devices.contains(member.device()));
     }

@@ -71,13 +71,8 @@ public final class HealthChecks {
                                         : condition)
                         .toList();
         List<Condition> conditions = Causes.arrange(survey, found);
-        String status =
-                conditions.stream()
-                        .filter(HealthChecks::needsAttention)
-                        .map(Causes::severity)
-                        .max(Comparator.naturalOrder())
-                        .map(Severity::name)
-                        .orElse(OK);
+        List<Condition> urgent = conditions.stream().filter(HealthChecks::needsAttention).toList();
+        String status = urgent.isEmpty() ? OK : Causes.worst(urgent).name();
         SortedMap<String, Integer> survived = CodingChecks.failuresSurvived(survey);
         return new HealthReport(
                 status,

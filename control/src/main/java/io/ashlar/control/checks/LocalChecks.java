@@ -26,24 +26,23 @@ public record LocalChecks(NodeId node) {
      * @param isExposed whether the node is open, unless that is deliberate and on loopback
      */
     public List<Condition> exposure(boolean isExposed) {
-        return raiseIf(
-                isExposed,
+        Condition open =
                 HealthCode.CLUSTER_OPEN.about(
                         Subjects.CLUSTER,
                         "the cluster is open: anyone who reaches its ports can read or delete every"
                                 + " volume",
-                        "see 'ashlar cluster secure --help'"));
+                        "see 'ashlar cluster secure --help'");
+        return isExposed ? List.of(open) : List.of();
     }
 
     /** The node renews its certificate at half of its lifetime; at three quarters, that failed. */
     public List<Condition> certificate(Instant end, Duration lifetime, Instant now) {
         return raiseIf(
                 now.plus(lifetime.dividedBy(4)).isAfter(end),
-                HealthCode.CERTIFICATE_EXPIRING.about(
-                        subject(),
-                        "the certificate of node %s is valid until %s, and was not renewed"
-                                .formatted(node.value(), end),
-                        "the node's log says why; a server issues a new one at a restart, and a witness must reach a server's API"));
+                HealthCode.CERTIFICATE_EXPIRING,
+                "the certificate of node %s is valid until %s, and was not renewed"
+                        .formatted(node.value(), end),
+                "the node's log says why; a server issues a new one at a restart, and a witness must reach a server's API");
     }
 
     /**
@@ -52,23 +51,21 @@ public record LocalChecks(NodeId node) {
     public List<Condition> caKey(Path file, String problem) {
         return raiseIf(
                 !problem.isEmpty(),
-                HealthCode.WITNESS_HAS_CA_KEY.about(
-                        subject(),
-                        "node %s is a witness, and cannot erase the CA's key: %s"
-                                .formatted(node.value(), problem),
-                        "run 'shred -u %s' as root on it".formatted(file)));
+                HealthCode.WITNESS_HAS_CA_KEY,
+                "node %s is a witness, and cannot erase the CA's key: %s"
+                        .formatted(node.value(), problem),
+                "run 'shred -u %s' as root on it".formatted(file));
     }
 
     /** Nodes do not check the dates of their trust anchor, but most other TLS clients do. */
     public List<Condition> authority(Instant notBefore, Instant now) {
         return raiseIf(
                 now.isBefore(notBefore),
-                HealthCode.CA_NOT_YET_VALID.about(
-                        subject(),
-                        "node %s: the cluster's CA is not valid before %s"
-                                .formatted(node.value(), notBefore),
-                        "correct the node's clock; if it is right, the CA was created with a wrong one:"
-                                + " replace it with 'ashlar cluster secure --new-ca'"));
+                HealthCode.CA_NOT_YET_VALID,
+                "node %s: the cluster's CA is not valid before %s"
+                        .formatted(node.value(), notBefore),
+                "correct the node's clock; if it is right, the CA was created with a wrong one:"
+                        + " replace it with 'ashlar cluster secure --new-ca'");
     }
 
     /**
@@ -116,11 +113,10 @@ public record LocalChecks(NodeId node) {
     public List<Condition> metadataDisk(Path directory, long freeBytes) {
         return raiseIf(
                 freeBytes < METADATA_FREE_BYTES_MIN,
-                HealthCode.METADATA_DISK_LOW.about(
-                        subject(),
-                        "node %s: the file system of %s has only %s free"
-                                .formatted(node.value(), directory, ByteSize.format(freeBytes)),
-                        "free some space there; its subdirectory 'history' has only the console's charts, and can be deleted"));
+                HealthCode.METADATA_DISK_LOW,
+                "node %s: the file system of %s has only %s free"
+                        .formatted(node.value(), directory, ByteSize.format(freeBytes)),
+                "free some space there; its subdirectory 'history' has only the console's charts, and can be deleted");
     }
 
     /**
@@ -129,15 +125,14 @@ public record LocalChecks(NodeId node) {
     public List<Condition> directoryModes(List<Path> exposed) {
         return raiseIf(
                 !exposed.isEmpty(),
-                HealthCode.DIRECTORY_EXPOSED.about(
-                        subject(),
-                        "node %s: other users can access %s"
-                                .formatted(
-                                        node.value(),
-                                        exposed.stream()
-                                                .map(Path::toString)
-                                                .collect(Collectors.joining(", "))),
-                        "run 'chmod o-rwx' on each"));
+                HealthCode.DIRECTORY_EXPOSED,
+                "node %s: other users can access %s"
+                        .formatted(
+                                node.value(),
+                                exposed.stream()
+                                        .map(Path::toString)
+                                        .collect(Collectors.joining(", "))),
+                "run 'chmod o-rwx' on each");
     }
 
     /**
@@ -176,11 +171,10 @@ public record LocalChecks(NodeId node) {
     public List<Condition> backups(List<String> problems) {
         return raiseIf(
                 !problems.isEmpty(),
-                HealthCode.BACKUP_FAILED.about(
-                        subject(),
-                        "node %s cannot back up the control state in %s"
-                                .formatted(node.value(), String.join(", ", problems)),
-                        "free some space there, or correct the directory's owner and mode"));
+                HealthCode.BACKUP_FAILED,
+                "node %s cannot back up the control state in %s"
+                        .formatted(node.value(), String.join(", ", problems)),
+                "free some space there, or correct the directory's owner and mode");
     }
 
     /**
@@ -189,36 +183,32 @@ public record LocalChecks(NodeId node) {
     public List<Condition> stateSnapshots(Optional<String> problem) {
         return raiseIf(
                 problem.isPresent(),
-                HealthCode.METADATA_SNAPSHOT_FAILED.about(
-                        subject(),
-                        "node %s cannot take a snapshot of the control state that it could load again: %s"
-                                .formatted(node.value(), problem.orElse("")),
-                        "report this as a bug, with 'ashlar support-bundle'; until it is fixed, keep free space in the metadata directories"));
+                HealthCode.METADATA_SNAPSHOT_FAILED,
+                "node %s cannot take a snapshot of the control state that it could load again: %s"
+                        .formatted(node.value(), problem.orElse("")),
+                "report this as a bug, with 'ashlar support-bundle'; until it is fixed, keep free space in the metadata directories");
+    }
+
+    public List<Condition> warmUp(boolean isRunning, Duration limit) {
+        return raiseIf(
+                isRunning,
+                HealthCode.NODE_WARMING_UP,
+                "node %s is warming up before it joins its placement groups"
+                        .formatted(node.value()),
+                "wait; it takes at most %s s (warmUpSeconds)".formatted(limit.toSeconds()));
     }
 
     /**
      * @param isLimited whether the limit on open files has reduced the number of connections
      */
-    public List<Condition> warmUp(boolean isRunning, Duration limit) {
-        return raiseIf(
-                isRunning,
-                HealthCode.NODE_WARMING_UP.about(
-                        subject(),
-                        "node %s is warming up before it joins its placement groups"
-                                .formatted(node.value()),
-                        "wait; it takes at most %s s (warmUpSeconds)"
-                                .formatted(limit.toSeconds())));
-    }
-
     public List<Condition> openFiles(boolean isLimited, int iscsiConnections) {
         return raiseIf(
                 isLimited,
-                HealthCode.OPEN_FILES_LOW.about(
-                        subject(),
-                        "node %s has file descriptors for only %s iSCSI connections"
-                                .formatted(node.value(), iscsiConnections),
-                        "raise the limit with 'ulimit -n', or LimitNOFILE in the systemd unit, and"
-                                + " restart it"));
+                HealthCode.OPEN_FILES_LOW,
+                "node %s has file descriptors for only %s iSCSI connections"
+                        .formatted(node.value(), iscsiConnections),
+                "raise the limit with 'ulimit -n', or LimitNOFILE in the systemd unit, and"
+                        + " restart it");
     }
 
     /**
@@ -248,7 +238,8 @@ public record LocalChecks(NodeId node) {
         return Subjects.node(node.value());
     }
 
-    private static List<Condition> raiseIf(boolean isRaised, Condition condition) {
-        return isRaised ? List.of(condition) : List.of();
+    private List<Condition> raiseIf(
+            boolean isRaised, HealthCode code, String message, String remedy) {
+        return isRaised ? List.of(code.about(subject(), message, remedy)) : List.of();
     }
 }

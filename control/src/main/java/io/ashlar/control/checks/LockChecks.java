@@ -1,6 +1,7 @@
 package io.ashlar.control.checks;
 
 import io.ashlar.control.checks.HealthChecks.Raised;
+import io.ashlar.metadata.backups.BackupBook;
 import io.ashlar.metadata.backups.BackupPolicy;
 import io.ashlar.metadata.backups.BackupRepository;
 import io.ashlar.metadata.backups.BackupRun;
@@ -55,16 +56,9 @@ final class LockChecks {
                     "root on node " + vote.node().value() + " has asked to end locks early",
                     "if nobody intended it, that server is compromised: disconnect it");
         }
-        survey.state()
-                .backups()
-                .repositories()
-                .values()
-                .forEach(repository -> checkObjectLocks(survey, repository, raised));
-        survey.state()
-                .backups()
-                .policies()
-                .values()
-                .forEach(policy -> checkExtraBackups(survey, policy, raised));
+        BackupBook backups = survey.state().backups();
+        backups.repositories().values().forEach(each -> checkObjectLocks(survey, each, raised));
+        backups.policies().values().forEach(each -> checkExtraBackups(survey, each, raised));
     }
 
     /**

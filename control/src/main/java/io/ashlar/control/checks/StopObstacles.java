@@ -61,9 +61,8 @@ public final class StopObstacles {
             ControlState state, Pool pool, HealthRules health, Set<Integer> stopped) {
         int lost = 0;
         Set<Integer> awaited = new TreeSet<>();
-        for (PgConfig group : state.placementGroups().values()) {
-            if (group.id().pool() != pool.id()
-                    || ids(group.members().keySet()).stream().noneMatch(stopped::contains)) {
+        for (PgConfig group : state.groupsOf(pool.id())) {
+            if (ids(group.members().keySet()).stream().noneMatch(stopped::contains)) {
                 continue;
             }
             Set<Integer> left = ids(health.fitMembers(group));

@@ -9,6 +9,7 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.data.DeviceClass;
 import io.ashlar.control.core.Peers;
 import io.ashlar.control.views.CodingViews;
+import io.ashlar.metadata.cluster.Member;
 import io.ashlar.metadata.cluster.NodeRecord;
 import io.ashlar.metadata.cluster.PgConfig;
 import io.ashlar.metadata.cluster.Pool;
@@ -127,13 +128,10 @@ record CapacityViews(ControlState state, Map<NodeId, LocalCapacity> answers) {
     private long left(Pool pool) {
         SortedMap<NodeId, Integer> groups = new TreeMap<>();
         Map<String, Integer> replicas = new TreeMap<>();
-        for (PgConfig group : state.placementGroups().values()) {
-            if (group.id().pool() == pool.id()) {
-                group.targets().forEach(node -> groups.merge(node, 1, Integer::sum));
-                group.members()
-                        .values()
-                        .forEach(member ->
-                                replicas.merge(member.device().toString(), 1, Integer::sum));
+        for (PgConfig group : state.groupsOf(pool.id())) {
+            group.targets().forEach(node -> groups.merge(node, 1, Integer::sum));
+            for (Member member : group.members().values()) {
+                replicas.merge(member.device().toString(), 1, Integer::sum);
             }
         }
         double least = Double.MAX_VALUE;

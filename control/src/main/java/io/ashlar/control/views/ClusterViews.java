@@ -187,12 +187,9 @@ public final class ClusterViews {
     }
 
     public SortedMap<String, Schemas.Groups> groupsByPool() {
-        Map<Integer, List<PgConfig>> groups =
-                state.placementGroups().values().stream()
-                        .collect(Collectors.groupingBy(group -> group.id().pool()));
         SortedMap<String, Schemas.Groups> counts = new TreeMap<>();
         for (Pool pool : state.pools().values()) {
-            counts.put(pool.name(), count(groups.getOrDefault(pool.id(), List.of())));
+            counts.put(pool.name(), count(state.groupsOf(pool.id())));
         }
         return counts;
     }
