@@ -18,10 +18,13 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.GetObjectRetentionRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsRequest;
 import software.amazon.awssdk.services.s3.model.ObjectLockMode;
 import software.amazon.awssdk.services.s3.model.ObjectLockRetentionMode;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectRetentionRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
@@ -67,19 +70,10 @@ final class ObjectLocks {
     private Instant now() {
         Reading known = reading;
         if (known == null) {
-            String date =
-                    bucket.call(
-                                    "list",
-                                    "objects",
-                                    () ->
-                                            bucket.client()
-                                                    .listObjectsV2(request ->
-                                                            request.bucket(bucket.name())
-                                                                    .prefix(bucket.prefix())
-                                                                    .maxKeys(1)))
-                            .sdkHttpResponse()
-                            .firstMatchingHeader("Date")
-                            .orElse("");
+            var request = bucket.listing("").maxKeys(1).build();
+            var response =
+                    bucket.call("list", "objects", () -> bucket.client().listObjectsV2(request));
+            String date = response.sdkHttpResponse().firstMatchingHeader("Date").orElse("");
             try {
                 known =
                         new Reading(
@@ -102,51 +96,7 @@ final class ObjectLocks {
     void checkEnforced() {
         Instant until = now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(60);
         String key = bucket.prefix() + PROBE;
-        boolean isEnforced =
-                bucket.call(
-                        "lock",
-                        PROBE,
-                        () -> {
-                            String version;
-                            try {
-                                version =
-                                        bucket.client()
-                                                .putObject(
-                                                        request ->
-                                                                request.bucket(bucket.name())
-                                                                        .key(key)
-                                                                        .contentMD5(
-                                                                                S3Store.md5(
-                                                                                        new byte[1],
-                                                                                        1))
-                                                                        .objectLockMode(
-                                                                                ObjectLockMode
-                                                                                        .COMPLIANCE)
-                                                                        .objectLockRetainUntilDate(
-                                                                                until),
-                                                        RequestBody.fromBytes(new byte[1]))
-                                                .versionId();
-                            } catch (S3Exception e) {
-                                if (e.statusCode() == 400 || e.statusCode() == 501) {
-                                    return false;
-                                }
-                                throw e;
-                            }
-                            try {
-                                bucket.client()
-                                        .deleteObject(request ->
-                                                request.bucket(bucket.name())
-                                                        .key(key)
-                                                        .versionId(version));
-                                return false;
-                            } catch (S3Exception e) {
-                                if (e.statusCode() >= 500) {
-                                    throw e;
-                                }
-                                return version != null;
-                            }
-                        });
-        if (!isEnforced) {
+        if (!bucket.call("lock", PROBE, () -> refusesDeletion(key, until))) {
             throw StorageException.invalid(
                     bucket.url() + " does not enforce Object Lock",
                     "use a bucket that was created with it, on a server that supports it");
@@ -158,6 +108,37 @@ final class ObjectLocks {
             throw StorageException.invalid(
                     bucket.url() + " does not extend the lock of an object",
                     "use a server that supports ListObjectVersions and PutObjectRetention");
+        }
+    }
+
+    /** Uploads a locked object, and tries to delete it. */
+    private boolean refusesDeletion(String key, Instant until) {
+        var put =
+                PutObjectRequest.builder()
+                        .bucket(bucket.name())
+                        .key(key)
+                        .contentMD5(S3Store.md5(new byte[1], 1))
+                        .objectLockMode(ObjectLockMode.COMPLIANCE)
+                        .objectLockRetainUntilDate(until)
+                        .build();
+        String version;
+        try {
+            version =
+                    bucket.client().putObject(put, RequestBody.fromBytes(new byte[1])).versionId();
+        } catch (S3Exception e) {
+            if (e.statusCode() == 400 || e.statusCode() == 501) {
+                return false;
+            }
+            throw e;
+        }
+        try {
+            bucket.client().deleteObject(r -> r.bucket(bucket.name()).key(key).versionId(version));
+            return false;
+        } catch (S3Exception e) {
+            if (e.statusCode() >= 500) {
+                throw e;
+            }
+            return version != null;
         }
     }
 
@@ -227,22 +208,20 @@ final class ObjectLocks {
     }
 
     private boolean extend(ObjectVersion version, Instant until) {
+        var request =
+                PutObjectRetentionRequest.builder()
+                        .bucket(bucket.name())
+                        .key(version.key())
+                        .versionId(version.versionId())
+                        .retention(r ->
+                                r.mode(ObjectLockRetentionMode.COMPLIANCE).retainUntilDate(until))
+                        .build();
         return bucket.call(
                 "extend the lock of",
                 version.key(),
                 () -> {
                     try {
-                        bucket.client()
-                                .putObjectRetention(request ->
-                                        request.bucket(bucket.name())
-                                                .key(version.key())
-                                                .versionId(version.versionId())
-                                                .retention(retention ->
-                                                        retention
-                                                                .mode(
-                                                                        ObjectLockRetentionMode
-                                                                                .COMPLIANCE)
-                                                                .retainUntilDate(until)));
+                        bucket.client().putObjectRetention(request);
                     } catch (S3Exception e) {
                         // A server refuses to shorten a longer lock.
                         if (e.statusCode() != 404 && !isLocked(version, until)) {
@@ -254,27 +233,18 @@ final class ObjectLocks {
     }
 
     private boolean isLocked(ObjectVersion version, Instant until) {
-        return bucket.call(
-                "read the lock of",
-                version.key(),
-                () -> {
-                    try {
-                        var retention =
-                                bucket.client()
-                                        .getObjectRetention(request ->
-                                                request.bucket(bucket.name())
-                                                        .key(version.key())
-                                                        .versionId(version.versionId()))
-                                        .retention();
-                        return retention != null
-                                && retention.mode() == ObjectLockRetentionMode.COMPLIANCE
-                                && !retention.retainUntilDate().isBefore(until);
-                    } catch (S3Exception e) {
-                        if (e.statusCode() == 404) {
-                            return false;
-                        }
-                        throw e;
-                    }
-                });
+        var request =
+                GetObjectRetentionRequest.builder()
+                        .bucket(bucket.name())
+                        .key(version.key())
+                        .versionId(version.versionId())
+                        .build();
+        return bucket.find(
+                        "read the lock of",
+                        version.key(),
+                        () -> bucket.client().getObjectRetention(request).retention())
+                .filter(retention -> retention.mode() == ObjectLockRetentionMode.COMPLIANCE)
+                .filter(retention -> !retention.retainUntilDate().isBefore(until))
+                .isPresent();
     }
 }

@@ -1,6 +1,7 @@
 package io.ashlar.backup.store;
 
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -9,6 +10,7 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** A prefix of an S3 bucket, and the translation of its errors. */
@@ -65,6 +67,27 @@ record S3Bucket(S3Client client, String name, String prefix, String url) {
                                             .delimiter(delimiter))
                             .forEach(pages);
                     return true;
+                });
+    }
+
+    ListObjectsV2Request.Builder listing(String start) {
+        return ListObjectsV2Request.builder().bucket(name).prefix(prefix + start);
+    }
+
+    /** Like {@link #call}, but empty after a 404 or a null result. */
+    <T> Optional<T> find(String verb, String object, Supplier<@Nullable T> request) {
+        return call(
+                verb,
+                object,
+                () -> {
+                    try {
+                        return Optional.ofNullable(request.get());
+                    } catch (S3Exception e) {
+                        if (e.statusCode() != 404) {
+                            throw e;
+                        }
+                        return Optional.empty();
+                    }
                 });
     }
 

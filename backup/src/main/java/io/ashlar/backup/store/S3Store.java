@@ -14,6 +14,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
+import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.ObjectLockMode;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -48,30 +50,29 @@ final class S3Store implements ObjectStore {
     @Override
     public boolean put(String name, byte[] data, int length) {
         String md5 = md5(data, length);
-        return bucket.call(
-                "write",
-                name,
-                () -> {
-                    for (int attempt = 1; ; attempt++) {
-                        boolean hasCondition = isConditional;
-                        if (!hasCondition && size(name).isPresent()) {
-                            return false;
-                        }
-                        try {
-                            upload(name, data, length, md5, hasCondition);
-                            return true;
-                        } catch (S3Exception e) {
-                            if (e.statusCode() == 412) {
-                                return false;
-                            } else if (hasCondition && S3Bucket.code(e).equals("NotImplemented")) {
-                                isConditional = false;
-                            } else if (!S3Bucket.code(e).equals("ConditionalRequestConflict")
-                                    || attempt == CONFLICT_ATTEMPTS) {
-                                throw e;
-                            }
-                        }
-                    }
-                });
+        return bucket.call("write", name, () -> putIfAbsent(name, data, length, md5));
+    }
+
+    private boolean putIfAbsent(String name, byte[] data, int length, String md5) {
+        for (int attempt = 1; ; attempt++) {
+            boolean hasCondition = isConditional;
+            if (!hasCondition && size(name).isPresent()) {
+                return false;
+            }
+            try {
+                upload(name, data, length, md5, hasCondition);
+                return true;
+            } catch (S3Exception e) {
+                if (e.statusCode() == 412) {
+                    return false;
+                } else if (hasCondition && S3Bucket.code(e).equals("NotImplemented")) {
+                    isConditional = false;
+                } else if (!S3Bucket.code(e).equals("ConditionalRequestConflict")
+                        || attempt == CONFLICT_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private void upload(String name, byte[] data, int length, String md5, boolean hasCondition) {
@@ -123,29 +124,14 @@ final class S3Store implements ObjectStore {
     /** A 404 to a HEAD request has no error code, so a GET confirms it. */
     @Override
     public OptionalLong size(String name) {
+        var head = HeadObjectRequest.builder().bucket(bucket.name()).key(bucket.prefix() + name);
         try {
-            return OptionalLong.of(
-                    bucket.call(
+            Optional<Long> bytes =
+                    bucket.find(
                             "read",
                             name,
-                            () -> {
-                                try {
-                                    Long bytes =
-                                            bucket.client()
-                                                    .headObject(request ->
-                                                            request.bucket(bucket.name())
-                                                                    .key(bucket.prefix() + name))
-                                                    .contentLength();
-                                    if (bytes != null) {
-                                        return bytes;
-                                    }
-                                } catch (S3Exception e) {
-                                    if (e.statusCode() != 404) {
-                                        throw e;
-                                    }
-                                }
-                                return (long) get(name).length;
-                            }));
+                            () -> bucket.client().headObject(head.build()).contentLength());
+            return OptionalLong.of(bytes.orElseGet(() -> (long) get(name).length));
         } catch (StorageException e) {
             if (e.kind() == StorageException.Kind.MISSING) {
                 return OptionalLong.empty();
@@ -156,52 +142,32 @@ final class S3Store implements ObjectStore {
 
     @Override
     public List<Entry> list(String directory) {
-        String start = bucket.prefix() + directory + "/";
-        return bucket.call(
-                "list",
-                directory,
-                () -> {
-                    List<Entry> entries = new ArrayList<>();
-                    for (ListObjectsV2Response page :
-                            bucket.client()
-                                    .listObjectsV2Paginator(request ->
-                                            request.bucket(bucket.name())
-                                                    .prefix(start)
-                                                    .delimiter("/"))) {
-                        page.contents()
-                                .forEach(object ->
-                                        entries.add(
-                                                new Entry(
-                                                        object.key().substring(start.length()),
-                                                        object.size(),
-                                                        ARCHIVE_CLASSES.contains(
-                                                                String.valueOf(
-                                                                        object
-                                                                                .storageClassAsString())))));
-                        page.commonPrefixes()
-                                .forEach(child ->
-                                        entries.add(
-                                                new Entry(
-                                                        child.prefix()
-                                                                .substring(start.length())
-                                                                .replace("/", ""),
-                                                        0)));
-                    }
-                    return entries;
-                });
+        return bucket.call("list", directory, () -> children(directory + "/"));
+    }
+
+    private List<Entry> children(String start) {
+        int skipped = (bucket.prefix() + start).length();
+        var request = bucket.listing(start).delimiter("/").build();
+        List<Entry> entries = new ArrayList<>();
+        for (ListObjectsV2Response page : bucket.client().listObjectsV2Paginator(request)) {
+            for (var object : page.contents()) {
+                boolean isArchived =
+                        ARCHIVE_CLASSES.contains(String.valueOf(object.storageClassAsString()));
+                entries.add(new Entry(object.key().substring(skipped), object.size(), isArchived));
+            }
+            for (var child : page.commonPrefixes()) {
+                entries.add(new Entry(child.prefix().substring(skipped).replace("/", ""), 0));
+            }
+        }
+        return entries;
     }
 
     @Override
     public void delete(String name) {
+        var request =
+                DeleteObjectRequest.builder().bucket(bucket.name()).key(bucket.prefix() + name);
         try {
-            bucket.call(
-                    "delete",
-                    name,
-                    () ->
-                            bucket.client()
-                                    .deleteObject(request ->
-                                            request.bucket(bucket.name())
-                                                    .key(bucket.prefix() + name)));
+            bucket.call("delete", name, () -> bucket.client().deleteObject(request.build()));
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.MISSING) { // S3 itself answers 204
                 throw e;
