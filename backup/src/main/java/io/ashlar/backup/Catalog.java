@@ -95,16 +95,13 @@ public final class Catalog {
         return read(candidates, patience, _ -> {}).stream()
                 .filter(other -> newest.policy().equals(other.policy()))
                 .map(SeriesContents::id)
-                .filter(id ->
-                        repository
-                                .series(id)
-                                .history()
-                                .newest()
-                                .filter(other ->
-                                        !Collections.disjoint(
-                                                volumes, identities(other.manifest())))
-                                .isPresent())
+                .filter(id -> hasAnyOf(volumes, repository.series(id)))
                 .toList();
+    }
+
+    private static boolean hasAnyOf(Set<UUID> volumes, Series series) {
+        return series.history().newest().stream()
+                .anyMatch(newest -> !Collections.disjoint(volumes, identities(newest.manifest())));
     }
 
     private static Set<UUID> identities(Manifest manifest) {

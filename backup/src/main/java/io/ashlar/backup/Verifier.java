@@ -48,16 +48,14 @@ public final class Verifier {
     /** Verifies the marked packs of a series, which may be back from an archive or a copy. */
     public static void recheck(Series series) {
         Verifier verifier = new Verifier(series);
-        series.history()
-                .newest()
-                .ifPresent(newest ->
-                        Inventory.of(series, newest.manifest())
-                                .packs()
-                                .forEach((pack, bytes) -> {
-                                    if (verifier.marked.contains(pack)) {
-                                        verifier.verify(pack, bytes);
-                                    }
-                                }));
+        Committed newest = series.history().newest().orElse(null);
+        if (newest != null) {
+            for (var pack : Inventory.of(series, newest.manifest()).packs().entrySet()) {
+                if (verifier.marked.contains(pack.getKey())) {
+                    verifier.verify(pack.getKey(), pack.getValue());
+                }
+            }
+        }
     }
 
     /** Reads the manifests again, and checks that no pack has been lost meanwhile. */

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -56,6 +57,15 @@ final class Encoding {
         return List.copyOf(list);
     }
 
+    static <K, V> NavigableMap<K, V> readMap(DataInputStream in, Reader<K> key, Reader<V> value)
+            throws IOException {
+        NavigableMap<K, V> map = new TreeMap<>();
+        for (int count = in.readInt(); count > 0; count--) {
+            map.put(key.read(in), value.read(in));
+        }
+        return map;
+    }
+
     static void write(DataOutputStream out, Location location) throws IOException {
         location.pack().write(out);
         out.writeInt(location.offset());
@@ -81,10 +91,6 @@ final class Encoding {
     }
 
     static SortedMap<ObjectId, Integer> readBytesByPack(DataInputStream in) throws IOException {
-        SortedMap<ObjectId, Integer> bytes = new TreeMap<>();
-        for (int count = in.readInt(); count > 0; count--) {
-            bytes.put(ObjectId.read(in), in.readInt());
-        }
-        return bytes;
+        return readMap(in, ObjectId::read, DataInputStream::readInt);
     }
 }

@@ -5,9 +5,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.NavigableMap;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 
 /** A manifest as an object: its id in clear, and one record. */
@@ -103,14 +100,7 @@ public final class ManifestCodec {
                 run,
                 Encoding.readList(in, ManifestCodec::readVolume),
                 Encoding.readBytesByPack(in),
-                Encoding.readList(
-                        in,
-                        entry ->
-                                new Manifest.CatalogEntry(
-                                        entry.readLong(),
-                                        entry.readLong(),
-                                        readMap(entry, DataInputStream::readLong),
-                                        entry.readLong())),
+                Encoding.readList(in, ManifestCodec::readEntry),
                 in.readLong());
     }
 
@@ -123,22 +113,21 @@ public final class ManifestCodec {
                         in.readLong(),
                         in.readInt(),
                         in.readBoolean(),
-                        readMap(in, value -> value.readUTF()));
-        NavigableMap<Long, Manifest.Page> pages = new TreeMap<>();
-        for (int count = in.readInt(); count > 0; count--) {
-            long index = in.readLong();
-            Location location = new Location(ObjectId.read(in), in.readInt(), in.readInt());
-            pages.put(index, new Manifest.Page(location, Encoding.readBytesByPack(in)));
-        }
+                        Encoding.readMap(in, key -> key.readUTF(), value -> value.readUTF()));
+        var pages = Encoding.readMap(in, DataInputStream::readLong, ManifestCodec::readPage);
         return new Manifest.Volume(settings, pages);
     }
 
-    private static <V> SortedMap<String, V> readMap(DataInputStream in, Encoding.Reader<V> value)
-            throws IOException {
-        SortedMap<String, V> map = new TreeMap<>();
-        for (int count = in.readInt(); count > 0; count--) {
-            map.put(in.readUTF(), value.read(in));
-        }
-        return map;
+    private static Manifest.Page readPage(DataInputStream in) throws IOException {
+        Location location = new Location(ObjectId.read(in), in.readInt(), in.readInt());
+        return new Manifest.Page(location, Encoding.readBytesByPack(in));
+    }
+
+    private static Manifest.CatalogEntry readEntry(DataInputStream in) throws IOException {
+        return new Manifest.CatalogEntry(
+                in.readLong(),
+                in.readLong(),
+                Encoding.readMap(in, name -> name.readUTF(), DataInputStream::readLong),
+                in.readLong());
     }
 }

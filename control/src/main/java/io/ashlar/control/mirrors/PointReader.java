@@ -11,9 +11,9 @@ import io.ashlar.metadata.mirrors.Mirror;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.volumes.SnapshotRecord;
 import io.ashlar.replication.BlockGroups;
+import io.ashlar.security.Secrets;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
@@ -78,7 +78,7 @@ public final class PointReader {
      * @param isEnough whether to stop before {@code end}
      */
     public Schemas.PeerDigest digest(Local of, long offset, long end, BooleanSupplier isEnough) {
-        MessageDigest hash = sha256();
+        MessageDigest hash = Secrets.newSha256();
         Deque<Extent> queue = new ArrayDeque<>();
         long listed = offset;
         long done;
@@ -111,14 +111,6 @@ public final class PointReader {
                 }
                 at += Sizes.BLOCK_BYTES;
             }
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has it
         }
     }
 }

@@ -9,10 +9,10 @@ import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.Json;
 import io.ashlar.metadata.access.AdminRequest;
 import io.ashlar.metadata.model.Limits;
+import io.ashlar.security.Secrets;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
@@ -48,16 +48,11 @@ record ChangeRequests(NodeId self, WallClock wallClock, Clock clock) {
      * because the digest would allow a dictionary attack.
      */
     private static long digest(ApiRequest request) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            String head = request.method() + " " + request.path() + " ";
-            digest.update(head.getBytes(StandardCharsets.UTF_8));
-            digest.update(
-                    new TreeMap<>(request.query()).toString().getBytes(StandardCharsets.UTF_8));
-            return ByteBuffer.wrap(digest.digest(withoutSecrets(request.body()))).getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has SHA-256
-        }
+        MessageDigest digest = Secrets.newSha256();
+        String head = request.method() + " " + request.path() + " ";
+        digest.update(head.getBytes(StandardCharsets.UTF_8));
+        digest.update(new TreeMap<>(request.query()).toString().getBytes(StandardCharsets.UTF_8));
+        return ByteBuffer.wrap(digest.digest(withoutSecrets(request.body()))).getLong();
     }
 
     private static byte[] withoutSecrets(byte[] body) {
