@@ -226,10 +226,11 @@ public final class ApiServer implements AutoCloseable {
         if (request.headers().contentLength().orElse(0) > bodyBytesMax) {
             throw tooLarge(bodyBytesMax);
         }
-        Optional<String> repeated = repeated(request);
-        if (repeated.isPresent()) {
-            throw ControlException.invalid(
-                    "'" + repeated.get() + "' is given more than once", "give it once");
+        for (var parameter : request.query().toMap().entrySet()) {
+            if (parameter.getValue().size() > 1) { // which value is meant would be ambiguous
+                throw ControlException.invalid(
+                        "'" + parameter.getKey() + "' is given more than once", "give it once");
+            }
         }
     }
 
@@ -265,21 +266,13 @@ public final class ApiServer implements AutoCloseable {
         byte[] body = answer.body();
         if (body.length > 0) {
             response.header(HeaderNames.CONTENT_TYPE, answer.contentType());
-            if (method.equals(
-                    "HEAD")) { // the headers of a GET, without the body (RFC 9110, section 9.3.2)
+            // The headers of a GET, without the body (RFC 9110, section 9.3.2).
+            if (method.equals("HEAD")) {
                 response.headers().contentLength(body.length);
                 body = new byte[0];
             }
         }
         transfers.send(response, body);
-    }
-
-    /** Finds a query parameter that is given twice, which is ambiguous. */
-    private static Optional<String> repeated(ServerRequest request) {
-        return request.query().toMap().entrySet().stream()
-                .filter(each -> each.getValue().size() > 1)
-                .map(Map.Entry::getKey)
-                .findFirst();
     }
 
     private static ControlException tooLarge(int bodyBytesMax) {

@@ -180,33 +180,27 @@ public record ApiRequest(
 
     /** A number of bytes from the query; 0 if absent. */
     public long bytes(String key) {
-        String text = query.getOrDefault(key, "0");
-        try {
-            long value = Long.parseLong(text);
-            if (value >= 0 && value < Long.MAX_VALUE) {
-                return value;
-            }
-        } catch (NumberFormatException e) {
-            // reported below
-        }
-        throw ControlException.invalid("'" + key + "' is '" + text + "'", "give a number of bytes");
+        return number(key, 0, Long.MAX_VALUE - 1, 0, "give a number of bytes");
     }
 
     /** An integer query parameter. */
     public int query(String key, int min, int max, int absent) {
+        return (int) number(key, min, max, absent, "give a number in " + min + " to " + max);
+    }
+
+    private long number(String key, long min, long max, long absent, String remedy) {
         String text = query.get(key);
         if (text == null) {
             return absent;
         }
         try {
-            int value = Integer.parseInt(text);
+            long value = Long.parseLong(text);
             if (value >= min && value <= max) {
                 return value;
             }
         } catch (NumberFormatException e) {
             // reported below
         }
-        throw ControlException.invalid(
-                "'" + key + "' is '" + text + "'", "give a number in " + min + " to " + max);
+        throw ControlException.invalid("'" + key + "' is '" + text + "'", remedy);
     }
 }

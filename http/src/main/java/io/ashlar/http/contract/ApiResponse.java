@@ -31,11 +31,11 @@ public record ApiResponse(
 
     /** A response that must not be cached or stored in the control state. */
     public static <T> ApiResponse secret(int status, T view) {
-        return new ApiResponse(
-                status,
-                JSON,
-                Json.MAPPER.writeValueAsBytes(view),
-                Map.of(CACHE_CONTROL, "no-store"));
+        return json(status, view).with(Map.of(CACHE_CONTROL, "no-store"));
+    }
+
+    public ApiResponse with(Map<String, String> newHeaders) {
+        return new ApiResponse(status, contentType, body, newHeaders);
     }
 
     public boolean isSecret() {

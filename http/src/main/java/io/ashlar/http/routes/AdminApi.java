@@ -14,7 +14,6 @@ import io.ashlar.http.client.NodeClient;
 import io.ashlar.http.contract.ApiPath;
 import io.ashlar.http.contract.ApiRequest;
 import io.ashlar.http.contract.ApiResponse;
-import io.ashlar.http.contract.Json;
 import io.ashlar.http.support.BundleWriter;
 import java.util.HashSet;
 import java.util.List;
@@ -188,15 +187,14 @@ public final class AdminApi {
         }
         Map<String, String> allow = Map.of("Allow", String.join(", ", methods));
         if (method.equals("OPTIONS")) {
-            return new ApiResponse(204, ApiResponse.JSON, new byte[0], allow);
+            return ApiResponse.empty().with(allow);
         }
         var failure =
                 new Schemas.Failure(
                         "method_not_allowed",
                         request.method() + " is not possible at " + request.path(),
                         remedy);
-        return new ApiResponse(
-                405, ApiResponse.JSON, Json.MAPPER.writeValueAsBytes(failure), allow);
+        return ApiResponse.json(405, failure).with(allow);
     }
 
     private static ApiResponse run(Route route, ApiRequest request, Map<String, String> path) {

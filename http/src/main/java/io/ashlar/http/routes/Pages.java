@@ -54,12 +54,8 @@ final class Pages {
         List<T> part = rest.subList(0, limit);
         Map<String, String> next = new TreeMap<>(request.query());
         next.put("after", String.valueOf(key.apply(part.getLast())));
-        ApiResponse answer = ApiResponse.ok(part);
-        return new ApiResponse(
-                answer.status(),
-                answer.contentType(),
-                answer.body(),
-                Map.of("Link", "<" + request.path() + "?" + query(next) + ">; rel=\"next\""));
+        String link = "<" + request.path() + "?" + query(next) + ">; rel=\"next\"";
+        return ApiResponse.ok(part).with(Map.of("Link", link));
     }
 
     private static <K> K parsed(String after, Function<String, K> parse) {
