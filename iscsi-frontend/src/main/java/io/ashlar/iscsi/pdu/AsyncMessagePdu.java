@@ -41,12 +41,8 @@ public record AsyncMessagePdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
-        out.setByte(start + Bhs.OPCODE, OPCODE).setByte(start + Bhs.FLAGS, Bhs.FINAL);
-        out.setLong(start + Bhs.LUN, lun).setInt(start + Bhs.INITIATOR_TASK_TAG, Bhs.RESERVED_TAG);
-        out.setInt(start + Bhs.STAT_SN, statSn);
-        out.setInt(start + Bhs.EXP_CMD_SN, expCmdSn).setInt(start + Bhs.MAX_CMD_SN, maxCmdSn);
+        int start = Bhs.begin(out, OPCODE, Bhs.FINAL, Bhs.RESERVED_TAG, this);
+        out.setLong(start + Bhs.LUN, lun);
         out.setByte(start + ASYNC_EVENT, event).setShort(start + PARAMETER_1, parameter1);
         out.setShort(start + PARAMETER_2, parameter2).setShort(start + PARAMETER_3, parameter3);
     }

@@ -1,5 +1,7 @@
 package io.ashlar.iscsi.pdu;
 
+import io.netty.buffer.ByteBuf;
+
 /** The common fields of basic header segments, RFC 7143 section 11.2.1. */
 public final class Bhs {
     /** A basic header segment, in bytes. */
@@ -30,5 +32,22 @@ public final class Bhs {
     /** Segments are padded to words of four bytes, section 11.2.3. */
     static int padded(int bytes) {
         return (bytes + 3) & ~3;
+    }
+
+    /** Appends a header with the fields that all have, and zeros elsewhere. Returns its index. */
+    static int begin(ByteBuf out, int opcode, int flags, int initiatorTaskTag) {
+        int start = out.writerIndex();
+        out.writeZero(BYTES);
+        out.setByte(start + OPCODE, opcode).setByte(start + FLAGS, flags);
+        out.setInt(start + INITIATOR_TASK_TAG, initiatorTaskTag);
+        return start;
+    }
+
+    /** Like {@link #begin(ByteBuf, int, int, int)}, with a target's sequence numbers. */
+    static int begin(ByteBuf out, int opcode, int flags, int initiatorTaskTag, TargetPdu pdu) {
+        int start = begin(out, opcode, flags, initiatorTaskTag);
+        out.setInt(start + STAT_SN, pdu.statSn());
+        out.setInt(start + EXP_CMD_SN, pdu.expCmdSn()).setInt(start + MAX_CMD_SN, pdu.maxCmdSn());
+        return start;
     }
 }

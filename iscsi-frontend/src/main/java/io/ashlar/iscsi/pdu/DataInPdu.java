@@ -53,19 +53,14 @@ public record DataInPdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
         int flags =
                 (last ? Bhs.FINAL : 0)
                         | (withStatus ? STATUS_BIT : 0)
                         | (overflow ? OVERFLOW : 0)
                         | (underflow ? UNDERFLOW : 0);
-        out.setByte(start + Bhs.OPCODE, OPCODE).setByte(start + Bhs.FLAGS, flags);
+        int start = Bhs.begin(out, OPCODE, flags, initiatorTaskTag, this);
         out.setByte(start + STATUS, status).setLong(start + Bhs.LUN, lun);
-        out.setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
         out.setInt(start + Bhs.TARGET_TRANSFER_TAG, Bhs.RESERVED_TAG);
-        out.setInt(start + Bhs.STAT_SN, statSn);
-        out.setInt(start + Bhs.EXP_CMD_SN, expCmdSn).setInt(start + Bhs.MAX_CMD_SN, maxCmdSn);
         out.setInt(start + DATA_SN, dataSn).setInt(start + BUFFER_OFFSET, bufferOffset);
         out.setInt(start + RESIDUAL_COUNT, residual);
     }

@@ -42,11 +42,8 @@ public record DataOutPdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
-        out.setByte(start + Bhs.OPCODE, OPCODE);
-        out.setByte(start + Bhs.FLAGS, last ? Bhs.FINAL : 0).setLong(start + Bhs.LUN, lun);
-        out.setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
+        int start = Bhs.begin(out, OPCODE, last ? Bhs.FINAL : 0, initiatorTaskTag);
+        out.setLong(start + Bhs.LUN, lun);
         out.setInt(start + Bhs.TARGET_TRANSFER_TAG, targetTransferTag);
         out.setInt(start + Bhs.EXP_STAT_SN, expStatSn);
         out.setInt(start + DATA_SN, dataSn).setInt(start + BUFFER_OFFSET, bufferOffset);

@@ -74,14 +74,16 @@ public record LoginRequestPdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
         int flags = (transit ? Bhs.FINAL : 0) | (continued ? CONTINUE : 0);
-        out.setByte(start + Bhs.OPCODE, OPCODE | Bhs.IMMEDIATE);
-        out.setByte(start + Bhs.FLAGS, flags | currentStage << 2 | nextStage);
+        int start =
+                Bhs.begin(
+                        out,
+                        OPCODE | Bhs.IMMEDIATE,
+                        flags | currentStage << 2 | nextStage,
+                        initiatorTaskTag);
         out.setByte(start + VERSION_MAX, versionMax).setByte(start + VERSION_MIN, versionMin);
         out.setLong(start + ISID, isid << 16 | tsih);
-        out.setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag).setShort(start + CID, cid);
+        out.setShort(start + CID, cid);
         out.setInt(start + Bhs.CMD_SN, cmdSn).setInt(start + Bhs.EXP_STAT_SN, expStatSn);
     }
 }

@@ -1,12 +1,14 @@
 package io.ashlar.iscsi.pdu;
 
 import io.netty.buffer.ByteBuf;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /**
  * Login Response, RFC 7143 section 11.13.
  *
  * @param status class and detail, {@link LoginStatus#code()}
  */
+@RecordBuilder
 public record LoginResponsePdu(
         boolean transit,
         boolean continued,
@@ -19,7 +21,7 @@ public record LoginResponsePdu(
         int expCmdSn,
         int maxCmdSn,
         int status)
-        implements TargetPdu {
+        implements TargetPdu, LoginResponsePduBuilder.With {
     static final int OPCODE = 0x23;
     private static final int CONTINUE = 0x40;
     private static final int ISID = 8;
@@ -44,15 +46,11 @@ public record LoginResponsePdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
         int flags = (transit ? Bhs.FINAL : 0) | (continued ? CONTINUE : 0);
-        out.setByte(start + Bhs.OPCODE, OPCODE);
-        out.setByte(start + Bhs.FLAGS, flags | currentStage << 2 | nextStage);
+        int start =
+                Bhs.begin(
+                        out, OPCODE, flags | currentStage << 2 | nextStage, initiatorTaskTag, this);
         out.setLong(start + ISID, isid << 16 | tsih);
-        out.setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
-        out.setInt(start + Bhs.STAT_SN, statSn);
-        out.setInt(start + Bhs.EXP_CMD_SN, expCmdSn).setInt(start + Bhs.MAX_CMD_SN, maxCmdSn);
         out.setShort(start + STATUS, status);
     }
 }

@@ -26,11 +26,9 @@ public record LogoutRequestPdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
-        out.setByte(start + Bhs.OPCODE, OPCODE | (immediate ? Bhs.IMMEDIATE : 0));
-        out.setByte(start + Bhs.FLAGS, Bhs.FINAL | reason);
-        out.setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag).setShort(start + CID, cid);
+        int opcode = OPCODE | (immediate ? Bhs.IMMEDIATE : 0);
+        int start = Bhs.begin(out, opcode, Bhs.FINAL | reason, initiatorTaskTag);
+        out.setShort(start + CID, cid);
         out.setInt(start + Bhs.CMD_SN, cmdSn).setInt(start + Bhs.EXP_STAT_SN, expStatSn);
     }
 }

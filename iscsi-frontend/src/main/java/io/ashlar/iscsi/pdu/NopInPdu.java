@@ -30,12 +30,8 @@ public record NopInPdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
-        out.setByte(start + Bhs.OPCODE, OPCODE).setByte(start + Bhs.FLAGS, Bhs.FINAL);
-        out.setLong(start + Bhs.LUN, lun).setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
+        int start = Bhs.begin(out, OPCODE, Bhs.FINAL, initiatorTaskTag, this);
+        out.setLong(start + Bhs.LUN, lun);
         out.setInt(start + Bhs.TARGET_TRANSFER_TAG, targetTransferTag);
-        out.setInt(start + Bhs.STAT_SN, statSn);
-        out.setInt(start + Bhs.EXP_CMD_SN, expCmdSn).setInt(start + Bhs.MAX_CMD_SN, maxCmdSn);
     }
 }

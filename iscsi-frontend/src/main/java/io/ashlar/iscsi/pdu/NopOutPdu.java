@@ -30,11 +30,9 @@ public record NopOutPdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
-        out.setByte(start + Bhs.OPCODE, OPCODE | (immediate ? Bhs.IMMEDIATE : 0));
-        out.setByte(start + Bhs.FLAGS, Bhs.FINAL).setLong(start + Bhs.LUN, lun);
-        out.setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
+        int opcode = OPCODE | (immediate ? Bhs.IMMEDIATE : 0);
+        int start = Bhs.begin(out, opcode, Bhs.FINAL, initiatorTaskTag);
+        out.setLong(start + Bhs.LUN, lun);
         out.setInt(start + Bhs.TARGET_TRANSFER_TAG, targetTransferTag);
         out.setInt(start + Bhs.CMD_SN, cmdSn).setInt(start + Bhs.EXP_STAT_SN, expStatSn);
     }

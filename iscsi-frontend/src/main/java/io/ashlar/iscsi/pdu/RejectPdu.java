@@ -32,13 +32,8 @@ public record RejectPdu(int reason, int statSn, int expCmdSn, int maxCmdSn, int 
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
-        out.setByte(start + Bhs.OPCODE, OPCODE).setByte(start + Bhs.FLAGS, Bhs.FINAL);
+        int start = Bhs.begin(out, OPCODE, Bhs.FINAL, Bhs.RESERVED_TAG, this);
         out.setByte(start + REASON, reason);
-        out.setInt(start + Bhs.INITIATOR_TASK_TAG, Bhs.RESERVED_TAG);
-        out.setInt(start + Bhs.STAT_SN, statSn);
-        out.setInt(start + Bhs.EXP_CMD_SN, expCmdSn).setInt(start + Bhs.MAX_CMD_SN, maxCmdSn);
         out.setInt(start + DATA_SN, dataSn);
     }
 }

@@ -87,12 +87,10 @@ public record ScsiCommandPdu(
     /** Writes the basic header; an extended CDB is not written, as no target sends this PDU. */
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
         int flags = (last ? Bhs.FINAL : 0) | (read ? READ : 0) | (write ? WRITE : 0) | attribute;
-        out.setByte(start + Bhs.OPCODE, OPCODE | (immediate ? Bhs.IMMEDIATE : 0));
-        out.setByte(start + Bhs.FLAGS, flags).setLong(start + Bhs.LUN, lun);
-        out.setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
+        int opcode = OPCODE | (immediate ? Bhs.IMMEDIATE : 0);
+        int start = Bhs.begin(out, opcode, flags, initiatorTaskTag);
+        out.setLong(start + Bhs.LUN, lun);
         out.setInt(start + EXPECTED_DATA_TRANSFER_LENGTH, expectedDataTransferLength);
         out.setInt(start + Bhs.CMD_SN, cmdSn).setInt(start + Bhs.EXP_STAT_SN, expStatSn);
         out.setBytes(start + CDB, cdb, 0, Math.min(cdb.length, CDB_BYTES));

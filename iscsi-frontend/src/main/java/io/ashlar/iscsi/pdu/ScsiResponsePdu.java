@@ -48,14 +48,9 @@ public record ScsiResponsePdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
         int flags = (overflow ? OVERFLOW : 0) | (underflow ? UNDERFLOW : 0);
-        out.setByte(start + Bhs.OPCODE, OPCODE).setByte(start + Bhs.FLAGS, Bhs.FINAL | flags);
+        int start = Bhs.begin(out, OPCODE, Bhs.FINAL | flags, initiatorTaskTag, this);
         out.setByte(start + RESPONSE, response).setByte(start + STATUS, status);
-        out.setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
-        out.setInt(start + Bhs.STAT_SN, statSn);
-        out.setInt(start + Bhs.EXP_CMD_SN, expCmdSn).setInt(start + Bhs.MAX_CMD_SN, maxCmdSn);
         out.setInt(start + EXP_DATA_SN, expDataSn).setInt(start + RESIDUAL_COUNT, residual);
     }
 }

@@ -36,10 +36,8 @@ public record SnackPdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
-        out.setByte(start + Bhs.OPCODE, OPCODE).setByte(start + Bhs.FLAGS, Bhs.FINAL | type);
-        out.setLong(start + Bhs.LUN, lun).setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
+        int start = Bhs.begin(out, OPCODE, Bhs.FINAL | type, initiatorTaskTag);
+        out.setLong(start + Bhs.LUN, lun);
         out.setInt(start + Bhs.TARGET_TRANSFER_TAG, targetTransferTag);
         out.setInt(start + Bhs.EXP_STAT_SN, expStatSn);
         out.setInt(start + BEG_RUN, begRun).setInt(start + RUN_LENGTH, runLength);

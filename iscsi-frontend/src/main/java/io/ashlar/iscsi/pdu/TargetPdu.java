@@ -35,6 +35,12 @@ public sealed interface TargetPdu
      */
     void encode(ByteBuf out);
 
+    int statSn();
+
+    int expCmdSn();
+
+    int maxCmdSn();
+
     /**
      * Decodes a header of {@link Bhs#BYTES} bytes from index 0.
      *

@@ -57,11 +57,9 @@ public record TaskManagementRequestPdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
-        out.setByte(start + Bhs.OPCODE, OPCODE | (immediate ? Bhs.IMMEDIATE : 0));
-        out.setByte(start + Bhs.FLAGS, Bhs.FINAL | function).setLong(start + Bhs.LUN, lun);
-        out.setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
+        int opcode = OPCODE | (immediate ? Bhs.IMMEDIATE : 0);
+        int start = Bhs.begin(out, opcode, Bhs.FINAL | function, initiatorTaskTag);
+        out.setLong(start + Bhs.LUN, lun);
         out.setInt(start + REFERENCED_TASK_TAG, referencedTaskTag);
         out.setInt(start + Bhs.CMD_SN, cmdSn).setInt(start + Bhs.EXP_STAT_SN, expStatSn);
         out.setInt(start + REF_CMD_SN, refCmdSn);

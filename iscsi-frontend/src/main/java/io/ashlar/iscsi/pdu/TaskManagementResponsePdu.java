@@ -37,12 +37,7 @@ public record TaskManagementResponsePdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
-        out.setByte(start + Bhs.OPCODE, OPCODE).setByte(start + Bhs.FLAGS, Bhs.FINAL);
+        int start = Bhs.begin(out, OPCODE, Bhs.FINAL, initiatorTaskTag, this);
         out.setByte(start + RESPONSE, response).setMedium(start + ADDITIONAL, additional);
-        out.setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
-        out.setInt(start + Bhs.STAT_SN, statSn);
-        out.setInt(start + Bhs.EXP_CMD_SN, expCmdSn).setInt(start + Bhs.MAX_CMD_SN, maxCmdSn);
     }
 }

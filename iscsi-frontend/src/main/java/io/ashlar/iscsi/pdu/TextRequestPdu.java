@@ -37,11 +37,10 @@ public record TextRequestPdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
-        out.setByte(start + Bhs.OPCODE, OPCODE | (immediate ? Bhs.IMMEDIATE : 0));
-        out.setByte(start + Bhs.FLAGS, (last ? Bhs.FINAL : 0) | (continued ? CONTINUE : 0));
-        out.setLong(start + Bhs.LUN, lun).setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
+        int opcode = OPCODE | (immediate ? Bhs.IMMEDIATE : 0);
+        int flags = (last ? Bhs.FINAL : 0) | (continued ? CONTINUE : 0);
+        int start = Bhs.begin(out, opcode, flags, initiatorTaskTag);
+        out.setLong(start + Bhs.LUN, lun);
         out.setInt(start + Bhs.TARGET_TRANSFER_TAG, targetTransferTag);
         out.setInt(start + Bhs.CMD_SN, cmdSn).setInt(start + Bhs.EXP_STAT_SN, expStatSn);
     }

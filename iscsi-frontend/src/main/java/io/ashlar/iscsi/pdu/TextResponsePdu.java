@@ -31,13 +31,9 @@ public record TextResponsePdu(
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
-        out.setByte(start + Bhs.OPCODE, OPCODE);
-        out.setByte(start + Bhs.FLAGS, (last ? Bhs.FINAL : 0) | (continued ? CONTINUE : 0));
-        out.setLong(start + Bhs.LUN, lun).setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
+        int flags = (last ? Bhs.FINAL : 0) | (continued ? CONTINUE : 0);
+        int start = Bhs.begin(out, OPCODE, flags, initiatorTaskTag, this);
+        out.setLong(start + Bhs.LUN, lun);
         out.setInt(start + Bhs.TARGET_TRANSFER_TAG, targetTransferTag);
-        out.setInt(start + Bhs.STAT_SN, statSn);
-        out.setInt(start + Bhs.EXP_CMD_SN, expCmdSn).setInt(start + Bhs.MAX_CMD_SN, maxCmdSn);
     }
 }

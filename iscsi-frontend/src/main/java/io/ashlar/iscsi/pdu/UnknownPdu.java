@@ -19,9 +19,6 @@ public record UnknownPdu(int opcode, int initiatorTaskTag) implements InitiatorP
 
     @Override
     public void encode(ByteBuf out) {
-        int start = out.writerIndex();
-        out.writeZero(Bhs.BYTES);
-        out.setByte(start + Bhs.OPCODE, opcode);
-        out.setInt(start + Bhs.INITIATOR_TASK_TAG, initiatorTaskTag);
+        Bhs.begin(out, opcode, 0, initiatorTaskTag);
     }
 }
