@@ -1,5 +1,7 @@
 package io.ashlar.iscsi.login;
 
+import static io.ashlar.iscsi.login.LoginFailure.initiatorError;
+
 import io.ashlar.common.InitiatorName;
 import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.Nonces;
@@ -41,9 +43,6 @@ final class Authentication {
         DONE
     }
 
-    /** Why the login is rejected. The reason never contains anything that could be a secret. */
-    record Problem(LoginStatus status, String reason) {}
-
     private final String targetName;
     private final Nonces nonces;
     private String initiator = "";
@@ -76,15 +75,12 @@ final class Authentication {
         return begun && (secrets == null || state == State.DONE);
     }
 
-    /**
-     * Removes this stage's keys from the offered ones, and answers them.
-     *
-     * @return why the login is rejected, or null
-     */
-    @Nullable Problem onKeys(
+    /** Removes this stage's keys from the offered ones, and answers them. */
+    void onKeys(
             LoginRequestPdu request,
             SequencedMap<String, String> offered,
-            SequencedMap<String, String> answers) {
+            SequencedMap<String, String> answers)
+            throws LoginFailure {
         boolean inStage = request.currentStage() == LoginRequestPdu.SECURITY;
         String methods = offered.remove("AuthMethod");
         SequencedMap<String, String> chap = new LinkedHashMap<>();
@@ -95,76 +91,73 @@ final class Authentication {
         }
         ChapSecrets known = secrets;
         if (known == null) {
-            return withoutSecret(inStage, methods, chap, answers);
+            withoutSecret(inStage, methods, chap, answers);
+        } else if (state == State.DONE) {
+            checkInStep(methods == null && chap.isEmpty());
+        } else if (!inStage) {
+            throw failed("skipped the required authentication");
+        } else if (state == State.OPEN) {
+            onMethods(request.transit(), methods, chap, answers);
+        } else if (state == State.AGREED) {
+            checkInStep(methods == null);
+            onAlgorithms(chap, answers);
+        } else {
+            checkInStep(methods == null);
+            onResponse(known, chap, answers);
         }
-        if (state == State.DONE) {
-            return methods == null && chap.isEmpty() ? null : outOfStep();
-        }
-        if (!inStage) {
-            return failed("skipped the required authentication");
-        }
-        return switch (state) {
-            case OPEN -> onMethods(request.transit(), methods, chap, answers);
-            case AGREED -> methods == null ? onAlgorithms(chap, answers) : outOfStep();
-            case CHALLENGED -> methods == null ? onResponse(known, chap, answers) : outOfStep();
-            case DONE -> null;
-        };
     }
 
-    private @Nullable Problem withoutSecret(
+    private void withoutSecret(
             boolean inStage,
             @Nullable String methods,
             SequencedMap<String, String> chap,
-            SequencedMap<String, String> answers) {
-        if (!chap.isEmpty()) {
-            return outOfStep();
-        }
+            SequencedMap<String, String> answers)
+            throws LoginFailure {
+        checkInStep(chap.isEmpty());
         if (methods == null) {
-            return null;
+            return;
         }
         if (!inStage || !Negotiation.contains(methods, "None")) {
-            return failed("requires an authentication method, but has no secret here");
+            throw failed("requires an authentication method, but has no secret here");
         }
-        if (noneAgreed) {
-            return outOfStep(); // section 6.3: a key is negotiated once
-        }
+        checkInStep(!noneAgreed); // section 6.3: a key is negotiated once
+
         noneAgreed = true;
         answers.put("AuthMethod", "None");
-        return null;
     }
 
-    private @Nullable Problem onMethods(
+    private void onMethods(
             boolean transit,
             @Nullable String methods,
             SequencedMap<String, String> chap,
-            SequencedMap<String, String> answers) {
-        if (!chap.isEmpty()) {
-            return outOfStep();
-        }
+            SequencedMap<String, String> answers)
+            throws LoginFailure {
+        checkInStep(chap.isEmpty());
         if (methods == null) {
             // it may follow in a later request, unless the stage ends here
-            return transit ? failed("must authenticate itself, and offers no AuthMethod") : null;
+            if (transit) {
+                throw failed("must authenticate itself, and offers no AuthMethod");
+            }
+            return;
         }
         if (!Negotiation.contains(methods, "CHAP")) {
-            return failed("must authenticate itself by CHAP, and does not offer it");
+            throw failed("must authenticate itself by CHAP, and does not offer it");
         }
         answers.put("AuthMethod", "CHAP");
         state = State.AGREED;
-        return null;
     }
 
-    private @Nullable Problem onAlgorithms(
-            SequencedMap<String, String> chap, SequencedMap<String, String> answers) {
+    private void onAlgorithms(
+            SequencedMap<String, String> chap, SequencedMap<String, String> answers)
+            throws LoginFailure {
         String list = chap.remove(ALGORITHM);
         if (list == null) {
-            return missing(ALGORITHM);
+            throw missing(ALGORITHM);
         }
-        if (!chap.isEmpty()) {
-            return outOfStep();
-        }
+        checkInStep(chap.isEmpty());
         Chap chosen = Chap.firstKnown(list);
         if (chosen == null) {
-            return failed("offers no CHAP algorithm that is known here (MD5, SHA-256)");
+            throw failed("offers no CHAP algorithm that is known here (MD5, SHA-256)");
         }
         algorithm = chosen;
         identifier = nonces.next(1)[0] & Chap.IDENTIFIER_MAX;
@@ -173,87 +166,79 @@ final class Authentication {
         answers.put(IDENTIFIER, Integer.toString(identifier));
         answers.put(CHALLENGE, Chap.encode(challenge));
         state = State.CHALLENGED;
-        return null;
     }
 
-    private @Nullable Problem onResponse(
+    private void onResponse(
             ChapSecrets known,
             SequencedMap<String, String> chap,
-            SequencedMap<String, String> answers) {
+            SequencedMap<String, String> answers)
+            throws LoginFailure {
         String name = chap.remove(NAME);
         String response = chap.remove(RESPONSE);
         String theirIdentifier = chap.remove(IDENTIFIER);
         String theirChallenge = chap.remove(CHALLENGE);
-        if (!chap.isEmpty()) {
-            return outOfStep();
-        }
+        checkInStep(chap.isEmpty());
         if (name == null || response == null) {
-            return missing(name == null ? NAME : RESPONSE);
+            throw missing(name == null ? NAME : RESPONSE);
         }
         if ((theirIdentifier == null) != (theirChallenge == null)) {
-            return missing(theirIdentifier == null ? IDENTIFIER : CHALLENGE);
+            throw missing(theirIdentifier == null ? IDENTIFIER : CHALLENGE);
         }
         byte[] given = Chap.decode(response);
         if (given == null || given.length != algorithm.responseBytes()) {
-            return new Problem(
-                    LoginStatus.INITIATOR_ERROR, "CHAP_R of " + initiator + " is malformed");
+            throw initiatorError("CHAP_R of " + initiator + " is malformed");
         }
         boolean isRight =
                 MessageDigest.isEqual(
                         given, algorithm.response(identifier, known.initiator(), challenge));
         if (!isRight) {
-            return failed("gave a wrong CHAP response: its secret is not the one it has here");
+            throw failed("gave a wrong CHAP response: its secret is not the one it has here");
         }
         if (!InitiatorName.normalized(name).equals(initiator)) {
-            return failed("gave another CHAP name than its initiator name");
+            throw failed("gave another CHAP name than its initiator name");
         }
         if (theirIdentifier != null && theirChallenge != null) {
-            Problem problem = prove(known, theirIdentifier, theirChallenge, answers);
-            if (problem != null) {
-                return problem;
-            }
+            prove(known, theirIdentifier, theirChallenge, answers);
         }
         state = State.DONE;
-        return null;
     }
 
     /** Mutual CHAP: authenticates the target to the initiator. */
-    private @Nullable Problem prove(
+    private void prove(
             ChapSecrets known,
             String theirIdentifier,
             String theirChallenge,
-            SequencedMap<String, String> answers) {
+            SequencedMap<String, String> answers)
+            throws LoginFailure {
         int number = Negotiation.number(theirIdentifier, 0, Chap.IDENTIFIER_MAX);
         byte[] asked = Chap.decode(theirChallenge);
         if (number < 0 || asked == null) {
-            return new Problem(
-                    LoginStatus.INITIATOR_ERROR,
-                    "CHAP_I or CHAP_C of " + initiator + " is malformed");
+            throw initiatorError("CHAP_I or CHAP_C of " + initiator + " is malformed");
         }
         if (MessageDigest.isEqual(asked, challenge)) {
             // section 12.1.3: a reflected challenge would reveal the response for another login
-            return failed("sent the challenge of this target back to it");
+            throw failed("sent the challenge of this target back to it");
         }
         Secret own = known.target().orElse(null);
         if (own == null) {
-            return failed("asks for mutual CHAP, for which the target has no secret");
+            throw failed("asks for mutual CHAP, for which the target has no secret");
         }
         answers.put(NAME, targetName);
         answers.put(RESPONSE, Chap.encode(algorithm.response(number, own, asked)));
-        return null;
     }
 
-    private Problem failed(String what) {
-        return new Problem(LoginStatus.AUTHENTICATION_FAILURE, initiator + " " + what);
+    private LoginFailure failed(String what) {
+        return new LoginFailure(LoginStatus.AUTHENTICATION_FAILURE, initiator + " " + what);
     }
 
-    private Problem missing(String key) {
-        return new Problem(LoginStatus.MISSING_PARAMETER, key + " of " + initiator + " is missing");
+    private LoginFailure missing(String key) {
+        return new LoginFailure(
+                LoginStatus.MISSING_PARAMETER, key + " of " + initiator + " is missing");
     }
 
-    private Problem outOfStep() {
-        return new Problem(
-                LoginStatus.INITIATOR_ERROR,
-                "authentication keys of " + initiator + " are out of order");
+    private void checkInStep(boolean isInStep) throws LoginFailure {
+        if (!isInStep) {
+            throw initiatorError("authentication keys of " + initiator + " are out of order");
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.iscsi.login;
 
+import static io.ashlar.iscsi.login.LoginFailure.initiatorError;
+
 import io.ashlar.common.InitiatorName;
 import io.ashlar.common.crypt.ChapSecrets;
 import io.ashlar.common.crypt.Nonces;
@@ -81,16 +83,24 @@ public final class LoginMachine {
 
     /** Handles one Login Request with its text. */
     public LoginOutcome onRequest(LoginRequestPdu request, byte[] data, int offset, int length) {
+        try {
+            return handle(request, data, offset, length);
+        } catch (LoginFailure e) {
+            return new LoginOutcome.Refusal(
+                    response(request, false, false, e.status), e.status, e.reason);
+        }
+    }
+
+    private LoginOutcome handle(LoginRequestPdu request, byte[] data, int offset, int length)
+            throws LoginFailure {
         if (first == null) {
             if (!target.isReady()) {
-                return refuse(
-                        request,
+                throw new LoginFailure(
                         LoginStatus.SERVICE_UNAVAILABLE,
                         "this node is isolated, or has not caught up with the cluster yet");
             }
             if (request.versionMin() > 0) {
-                return refuse(
-                        request,
+                throw new LoginFailure(
                         LoginStatus.UNSUPPORTED_VERSION,
                         "iSCSI version " + request.versionMin() + " or above is asked for");
             }
@@ -99,24 +109,18 @@ public final class LoginMachine {
         } else if (request.isid() != first.isid()
                 || request.cid() != first.cid()
                 || request.tsih() != first.tsih()) {
-            return refuse(request, LoginStatus.INITIATOR_ERROR, "ISID, CID or TSIH changed");
+            throw initiatorError("ISID, CID or TSIH changed");
         }
         if (!isLegalStage(request)) {
-            return refuse(request, LoginStatus.INITIATOR_ERROR, "stages out of order");
+            throw initiatorError("stages out of order");
         }
         stage = request.currentStage();
         if (++requests > limits.requestsMax()) {
             // also stops an endless series of empty continuations
-            return refuse(
-                    request,
-                    LoginStatus.INITIATOR_ERROR,
-                    "more than " + limits.requestsMax() + " login requests");
+            throw initiatorError("more than " + limits.requestsMax() + " login requests");
         }
         if (text.size() + length > limits.textBytesMax()) {
-            return refuse(
-                    request,
-                    LoginStatus.INITIATOR_ERROR,
-                    "more than " + limits.textBytesMax() + " bytes of text");
+            throw initiatorError("more than " + limits.textBytesMax() + " bytes of text");
         }
         text.write(data, offset, length);
         if (request.continued()) {
@@ -125,7 +129,7 @@ public final class LoginMachine {
         }
         if (unsentFrom < unsent.length) {
             if (text.size() > 0) {
-                return refuse(request, LoginStatus.INITIATOR_ERROR, "text before ours has ended");
+                throw initiatorError("text before ours has ended");
             }
             return reply(request);
         }
@@ -145,32 +149,23 @@ public final class LoginMachine {
         return !request.transit() || (next > current && allowed);
     }
 
-    private LoginOutcome onText(LoginRequestPdu request) {
+    private LoginOutcome onText(LoginRequestPdu request) throws LoginFailure {
         SequencedMap<String, String> offered;
         try {
             offered = TextKeys.parse(text.toByteArray(), text.size());
         } catch (WireFormatException e) {
-            return refuse(request, LoginStatus.INITIATOR_ERROR, String.valueOf(e.getMessage()));
+            throw initiatorError(String.valueOf(e.getMessage()));
         }
         text.reset();
         SequencedMap<String, String> answers = new LinkedHashMap<>();
-        LoginIdentity known = identity;
-        LoginOutcome refusal =
-                known == null
-                        ? identify(request, offered, answers)
-                        : compareIdentity(request, offered, known);
-        if (refusal != null) {
-            return refusal;
+        if (identity == null) {
+            identify(request, offered, answers);
+        } else {
+            compareIdentity(offered, identity);
         }
         offered.remove("InitiatorAlias");
-        Authentication.Problem problem = authentication.onKeys(request, offered, answers);
-        if (problem != null) {
-            return refuse(request, problem.status(), problem.reason());
-        }
-        String error = negotiation.answer(offered, answers);
-        if (error != null) {
-            return refuse(request, LoginStatus.INITIATOR_ERROR, error);
-        }
+        authentication.onKeys(request, offered, answers);
+        negotiation.answer(offered, answers);
         if (request.currentStage() == LoginRequestPdu.OPERATIONAL) {
             negotiation.declare(answers);
         }
@@ -179,53 +174,51 @@ public final class LoginMachine {
         return reply(request);
     }
 
-    /** Reads the identity from the first request. Returns a refusal, or null. */
-    private @Nullable LoginOutcome identify(
+    /** Reads the identity from the first request. */
+    private void identify(
             LoginRequestPdu request,
             SequencedMap<String, String> offered,
-            SequencedMap<String, String> answers) {
+            SequencedMap<String, String> answers)
+            throws LoginFailure {
         String given = offered.remove("InitiatorName");
         String targetName = offered.remove("TargetName");
         String type = offered.remove("SessionType");
         if (given == null) {
-            return refuse(request, LoginStatus.MISSING_PARAMETER, "InitiatorName is missing");
+            throw new LoginFailure(LoginStatus.MISSING_PARAMETER, "InitiatorName is missing");
         }
         String initiator = InitiatorName.normalized(given);
         if (!InitiatorName.isIscsiName(initiator)) {
-            return refuse(request, LoginStatus.INITIATOR_ERROR, "InitiatorName is invalid");
+            throw initiatorError("InitiatorName is invalid");
         }
         boolean discovery = "Discovery".equals(type);
         if (type != null && !discovery && !type.equals("Normal")) {
-            return refuse(request, LoginStatus.SESSION_TYPE_NOT_SUPPORTED, "unknown SessionType");
+            throw new LoginFailure(LoginStatus.SESSION_TYPE_NOT_SUPPORTED, "unknown SessionType");
         }
         if (!discovery) {
             if (targetName == null) {
-                return refuse(request, LoginStatus.MISSING_PARAMETER, "TargetName is missing");
+                throw new LoginFailure(LoginStatus.MISSING_PARAMETER, "TargetName is missing");
             }
             if (!targetName.equalsIgnoreCase(target.name())) {
-                return refuse(
-                        request, LoginStatus.NOT_FOUND, initiator + " asks for another target");
+                throw new LoginFailure(
+                        LoginStatus.NOT_FOUND, initiator + " asks for another target");
             }
             answers.put("TargetPortalGroupTag", Integer.toString(target.portalGroupTag()));
         }
         if (discovery && request.tsih() != 0) {
-            return refuse(
-                    request,
+            throw new LoginFailure(
                     LoginStatus.CANNOT_INCLUDE_IN_SESSION,
                     "a discovery session has one connection");
         }
         Optional<ChapSecrets> chap = target.chap(initiator);
         if (chap.filter(ChapSecrets.UNREADABLE::equals).isPresent()) {
-            return refuse(
-                    request,
+            throw new LoginFailure(
                     LoginStatus.SERVICE_UNAVAILABLE,
                     initiator
                             + " has secrets that this node has no cluster key for; 'ashlar status'"
                             + " names the key");
         }
         if (chap.filter(ChapSecrets.MISSING::equals).isPresent()) {
-            return refuse(
-                    request,
+            throw new LoginFailure(
                     LoginStatus.AUTHENTICATION_FAILURE,
                     initiator
                             + " has NVMe keys and no CHAP secret; set one with 'ashlar host chap'");
@@ -235,12 +228,11 @@ public final class LoginMachine {
         identity =
                 new LoginIdentity(
                         initiator, request.isid(), request.tsih(), request.cid(), discovery);
-        return null;
     }
 
     /** Some initiators repeat their identity keys. The values must not change. */
-    private @Nullable LoginOutcome compareIdentity(
-            LoginRequestPdu request, SequencedMap<String, String> offered, LoginIdentity known) {
+    private void compareIdentity(SequencedMap<String, String> offered, LoginIdentity known)
+            throws LoginFailure {
         String initiator = offered.remove("InitiatorName");
         String targetName = offered.remove("TargetName");
         String type = offered.remove("SessionType");
@@ -250,12 +242,10 @@ public final class LoginMachine {
                                         .equals(known.initiatorName()))
                         && (targetName == null || targetName.equalsIgnoreCase(target.name()))
                         && (type == null || type.equals("Discovery") == known.discovery());
-        return isSame
-                ? null
-                : refuse(
-                        request,
-                        LoginStatus.INITIATOR_ERROR,
-                        known.initiatorName() + " changed its name, its target or its session");
+        if (!isSame) {
+            throw initiatorError(
+                    known.initiatorName() + " changed its name, its target or its session");
+        }
     }
 
     /**
@@ -277,10 +267,6 @@ public final class LoginMachine {
             return new LoginOutcome.Established(identity, negotiation.result(), response, part);
         }
         return new LoginOutcome.Reply(response, part);
-    }
-
-    private LoginOutcome refuse(LoginRequestPdu request, LoginStatus status, String reason) {
-        return new LoginOutcome.Refusal(response(request, false, false, status), status, reason);
     }
 
     /**

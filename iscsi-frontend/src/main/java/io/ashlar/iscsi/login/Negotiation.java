@@ -1,6 +1,9 @@
 package io.ashlar.iscsi.login;
 
+import static io.ashlar.iscsi.login.LoginFailure.initiatorError;
+
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -123,12 +126,9 @@ final class Negotiation {
                 protocolLevel);
     }
 
-    /**
-     * Answers the offered keys, in order.
-     *
-     * @return the protocol error, or null
-     */
-    @Nullable String answer(Map<String, String> offered, SequencedMap<String, String> answers) {
+    /** Answers the offered keys, in order. */
+    void answer(Map<String, String> offered, SequencedMap<String, String> answers)
+            throws LoginFailure {
         // FirstBurstLength depends on MaxBurstLength, whichever comes first in the text
         String burst = offered.get("MaxBurstLength");
         if (burst != null) {
@@ -140,14 +140,13 @@ final class Negotiation {
         for (Map.Entry<String, String> pair : offered.entrySet()) {
             String key = pair.getKey();
             if (!seen.add(key)) {
-                return "key " + key + " is negotiated twice";
+                throw initiatorError("key " + key + " is negotiated twice");
             }
             String answer = answer(key, pair.getValue());
             if (answer != null) {
                 answers.put(key, answer);
             }
         }
-        return null;
     }
 
     /** Declares our own limit, once, in the operational stage. */
@@ -198,22 +197,12 @@ final class Negotiation {
                             ? REJECT
                             : Integer.toString(maxBurstLength);
             case "FirstBurstLength" -> {
-                int length = number(value, LENGTH_MIN, LENGTH_MAX);
-                if (length < 0) {
-                    yield REJECT;
-                }
-                firstBurstLength =
-                        Math.min(Math.min(length, limits.firstBurstLength()), maxBurstLength);
-                yield Integer.toString(firstBurstLength);
+                int ours = Math.min(limits.firstBurstLength(), maxBurstLength);
+                yield lesser(
+                        value, LENGTH_MIN, LENGTH_MAX, ours, agreed -> firstBurstLength = agreed);
             }
-            case "DefaultTime2Wait" -> {
-                int seconds = number(value, 0, 3600);
-                if (seconds < 0) {
-                    yield REJECT;
-                }
-                defaultTime2Wait = seconds;
-                yield Integer.toString(seconds);
-            }
+            case "DefaultTime2Wait" ->
+                    lesser(value, 0, 3600, 3600, agreed -> defaultTime2Wait = agreed);
             case "DefaultTime2Retain" -> lesser(value, 0, 3600, 0, _ -> {});
             case "MaxOutstandingR2T" ->
                     lesser(
@@ -246,12 +235,7 @@ final class Negotiation {
     }
 
     static boolean contains(String list, String wanted) {
-        for (String offer : list.split(",", -1)) {
-            if (offer.equals(wanted)) {
-                return true;
-            }
-        }
-        return false;
+        return List.of(list.split(",", -1)).contains(wanted);
     }
 
     private static String lesser(String value, int min, int max, int ours, IntConsumer onAgreed) {

@@ -1,5 +1,7 @@
 package io.ashlar.iscsi.login;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /**
  * The negotiated parameters, RFC 7143 section 13. Lengths are bytes.
  *
@@ -8,6 +10,7 @@ package io.ashlar.iscsi.login;
  * @param maxConnections the session's connection limit
  * @param protocolLevel iSCSIProtocolLevel; 2 adds the functions of RFC 7144
  */
+@RecordBuilder
 public record SessionParameters(
         boolean headerDigest,
         boolean dataDigest,
@@ -21,25 +24,18 @@ public record SessionParameters(
         int defaultTime2Wait,
         int defaultTime2Retain,
         int maxConnections,
-        int protocolLevel) {
+        int protocolLevel)
+        implements SessionParametersBuilder.With {
     /**
      * Returns these parameters for an additional connection, with the session-wide ones taken from
      * the session.
      */
     public SessionParameters within(SessionParameters session) {
-        return new SessionParameters(
-                headerDigest,
-                dataDigest,
-                session.initialR2t,
-                session.immediateData,
-                maxSendDataSegmentLength,
-                maxReceiveDataSegmentLength,
-                session.maxBurstLength,
-                session.firstBurstLength,
-                session.maxOutstandingR2t,
-                session.defaultTime2Wait,
-                session.defaultTime2Retain,
-                session.maxConnections,
-                session.protocolLevel);
+        return session.with()
+                .headerDigest(headerDigest)
+                .dataDigest(dataDigest)
+                .maxSendDataSegmentLength(maxSendDataSegmentLength)
+                .maxReceiveDataSegmentLength(maxReceiveDataSegmentLength)
+                .build();
     }
 }
